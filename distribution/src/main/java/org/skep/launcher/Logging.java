@@ -23,8 +23,12 @@ final class Logging {
     private static final FileSize TOTAL_BUFFER = FileSize.valueOf("8KB");
     private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{0}: %msg%n";
 
-    /** Libraries whose news are of no use to an operator who does not debug them. */
-    private static final List<String> TALKATIVE = List.of("org.apache.sshd", "com.github.dockerjava");
+    /**
+     * Libraries that are noisy at INFO, and that log the data they transfer, including secrets, at DEBUG and TRACE. SSHD names its
+     * loggers after the runtime class, which may be a subclass of ours.
+     */
+    private static final List<String> TALKATIVE =
+            List.of("org.apache.sshd", "org.skep.shell.ssh.StatusFirst", "com.github.dockerjava");
 
     /** Libraries that warn, with a trace, whenever a stranger sends nonsense; what counts is logged by their users. */
     private static final List<String> PROVOKED = List.of("io.grpc");
@@ -66,10 +70,11 @@ final class Logging {
 
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.valueOf(level.name()));
         context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(file);
-        if (level == LogLevel.INFO) {
-            TALKATIVE.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
+        boolean debugs = level == LogLevel.DEBUG || level == LogLevel.TRACE;
+        if (debugs || level == LogLevel.INFO) {
+            TALKATIVE.forEach(name -> context.getLogger(name).setLevel(debugs ? Level.INFO : Level.WARN));
         }
-        if (level != LogLevel.DEBUG && level != LogLevel.TRACE) {
+        if (!debugs) {
             PROVOKED.forEach(name -> context.getLogger(name).setLevel(Level.OFF));
         }
 

@@ -35,6 +35,22 @@ class LoggingTest {
         assertThat(Files.readString(temp.resolve("skepd.log"))).contains("their news");
     }
 
+    @Test
+    void whatPassesThroughLibrariesIsInNoLog() throws Exception {
+        Logging.start(temp, LogLevel.TRACE);
+        LoggerFactory.getLogger("org.skep.agent.Agent").trace("our details");
+        LoggerFactory.getLogger("com.github.dockerjava.zerodep.shaded.org.apache.hc.client5.http.wire")
+                .debug("a password");
+        LoggerFactory.getLogger("org.apache.sshd.server.session.ServerSessionImpl")
+                .trace("a password");
+        LoggerFactory.getLogger("org.skep.shell.ssh.StatusFirst$Channel").debug("a password");
+        Logging.stop();
+
+        assertThat(Files.readString(temp.resolve("skepd.log")))
+                .contains("our details")
+                .doesNotContain("a password");
+    }
+
     private static void speak() {
         LoggerFactory.getLogger("org.skep.agent.Agent").info("our news");
         LoggerFactory.getLogger("org.apache.sshd.server.SshServer").info("their news");
