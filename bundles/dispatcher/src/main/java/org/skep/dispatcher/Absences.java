@@ -111,13 +111,13 @@ final class Absences {
     }
 
     /**
-     * As {@link #begin}, for a node that was silent before: its host may be gone.
+     * As {@link #begin}, for a node that was silent before: that time counts, and its host may be gone.
      *
      * @param silence for how long
      * @param ifGone how long it may be silent if its host is gone
      */
     void begin(String nodeId, Duration grace, Duration silence, Duration ifGone) {
-        await(nodeId, new Absence(timers.now().minus(silence), grace.plus(silence), Optional.of(ifGone)));
+        await(nodeId, new Absence(timers.now().minus(silence), grace, Optional.of(ifGone)));
     }
 
     private void await(String nodeId, Absence absence) {
@@ -147,7 +147,7 @@ final class Absences {
 
     void end(String nodeId) {
         expected.remove(nodeId);
-        evidence.heard(nodeId);
+        evidence.returned(nodeId);
     }
 
     /** Finds out who has been away for too long. */

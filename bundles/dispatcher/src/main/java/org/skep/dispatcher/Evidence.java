@@ -62,6 +62,11 @@ final class Evidence {
         hosts.heard(nodeId);
     }
 
+    /** The node has a new session. */
+    void returned(String nodeId) {
+        hosts.returned(nodeId);
+    }
+
     /** The node is no part of the swarm any more. */
     void forget(String nodeId) {
         hosts.forget(nodeId);

@@ -86,6 +86,12 @@ final class Hosts {
         asked.remove(nodeId);
     }
 
+    /** The node has a new session: a host that did not answer may only have been off. */
+    void returned(String nodeId) {
+        heard(nodeId);
+        met.computeIfPresent(nodeId, (id, meeting) -> meeting.answers().getNow(false) ? meeting : null);
+    }
+
     void forget(String nodeId) {
         asked.remove(nodeId);
         met.remove(nodeId);

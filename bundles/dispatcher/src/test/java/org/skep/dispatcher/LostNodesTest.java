@@ -155,13 +155,16 @@ class LostNodesTest extends RemoteNodes {
         assertThat(node("n3").getStatus().getState()).isEqualTo(State.DOWN);
     }
 
-    @Test
-    void aConnectionThatEndsAfterSilenceLeavesTimeIfTheHostIsThere() {
+    @ParameterizedTest
+    @ValueSource(ints = {4, 13})
+    void aConnectionThatEndsAfterSilenceLeavesTheRestOfThreePeriodsIfTheHostIsThere(int silence) {
         RemoteWorker worker = open(daemon().through("n2"));
-        loops.advance(Duration.ofSeconds(4));
+        loops.advance(Duration.ofSeconds(silence));
         worker.session.cancel();
-        loops.advance(Duration.ofSeconds(14));
+        loops.advance(Duration.ofSeconds(14 - silence));
         assertThat(node("n3").getStatus().getState()).isEqualTo(State.READY);
+        loops.advance(Duration.ofSeconds(2));
+        assertThat(node("n3").getStatus().getState()).isEqualTo(State.DOWN);
     }
 
     @Test
@@ -233,6 +236,21 @@ class LostNodesTest extends RemoteNodes {
         loops.advance(Duration.ofSeconds(14));
         assertThat(node("n3").getStatus().getState()).isEqualTo(State.READY);
         loops.advance(Duration.ofSeconds(2));
+        assertThat(node("n3").getStatus().getState()).isEqualTo(State.DOWN);
+    }
+
+    @Test
+    void aHostThatWasOffAtTheFirstKnockIsAskedAgainWhenItIsBack() {
+        silentHosts.add(WORKER);
+        open(daemon());
+        loops.advance(Duration.ofSeconds(20));
+        silentHosts.remove(WORKER);
+        beatFor(open(daemon()), Duration.ofSeconds(3));
+        assertThat(node("n3").getStatus().getState()).isEqualTo(State.READY);
+
+        silentHosts.add(WORKER);
+        loops.advance(Duration.ofSeconds(6));
+
         assertThat(node("n3").getStatus().getState()).isEqualTo(State.DOWN);
     }
 
