@@ -18,6 +18,10 @@ public final class Ids {
         return random(RANDOM);
     }
 
+    public static boolean isWellFormed(String id) {
+        return id.length() == LENGTH && id.chars().allMatch(c -> (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z'));
+    }
+
     /** An ID from a source of randomness of the caller's. */
     public static String random(RandomGenerator source) {
         byte[] bytes = new byte[17];

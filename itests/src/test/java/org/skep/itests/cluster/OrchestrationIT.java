@@ -266,7 +266,7 @@ class OrchestrationIT {
                 .mapToObj(i ->
                         "service create --detach --name s%d --constraint node.labels.room==yes web:v1%n".formatted(i))
                 .collect(Collectors.joining());
-        hosts.get(2).skepd().shell().run("source -", batch, LONG).expectSuccess();
+        runWhileTheLeaderStalls(batch);
 
         assertThat(swarm.skep("service ls -q").lines()).hasSize(1000);
         Swarm.eventually(
@@ -276,8 +276,28 @@ class OrchestrationIT {
         String removal = IntStream.range(3, 1000)
                 .mapToObj(i -> "service rm s%d%n".formatted(i))
                 .collect(Collectors.joining());
-        hosts.get(3).skepd().shell().run("source -", removal, LONG).expectSuccess();
+        runWhileTheLeaderStalls(removal);
         assertThat(swarm.skep("service ls -q")).isBlank();
+    }
+
+    /** As on a busy machine: in the middle of the batch the leader stands still until it is replaced. */
+    private static void runWhileTheLeaderStalls(String batch) {
+        Host leader = swarm.leader();
+        List<Host> others = hosts.all().stream().filter(host -> host != leader).toList();
+        String before = swarm.skep("service ls -q");
+        CompletableFuture<Result> run = CompletableFuture.supplyAsync(
+                () -> others.get(0).skepd().shell().run("source -", batch, LONG));
+        Swarm.eventually(
+                "the batch has begun",
+                () -> run.isDone() || !swarm.skep("service ls -q").equals(before));
+        leader.skepd().freeze();
+        try {
+            swarm.leader(others);
+        } finally {
+            leader.skepd().thaw();
+        }
+        run.join().expectSuccess();
+        swarm.awaitWhole();
     }
 
     @Test

@@ -36,7 +36,8 @@ record ConfigsClient(Api api) implements Configs {
 
     @Override
     public void remove(String reference) {
-        api.ask(leader -> leader.removeConfig(reference(reference)));
+        String id = get(reference).getId();
+        api.ask(leader -> leader.removeConfig(reference(id)));
     }
 
     @Override

@@ -31,7 +31,8 @@ record NetworksClient(Api api) implements Networks {
 
     @Override
     public void remove(String reference) {
-        api.ask(leader -> leader.removeNetwork(reference(reference)));
+        String id = get(reference).getId();
+        api.ask(leader -> leader.removeNetwork(reference(id)));
     }
 
     @Override

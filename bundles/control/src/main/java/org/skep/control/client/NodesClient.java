@@ -41,11 +41,9 @@ record NodesClient(Api api, Supplier<String> self) implements Nodes {
 
     @Override
     public void remove(String reference, boolean force) {
-        String resolved = resolved(reference);
-        api.ask(leader -> leader.removeNode(RemoveNodeRequest.newBuilder()
-                .setReference(resolved)
-                .setForce(force)
-                .build()));
+        String id = get(reference).getId();
+        api.ask(leader -> leader.removeNode(
+                RemoveNodeRequest.newBuilder().setReference(id).setForce(force).build()));
     }
 
     private String resolved(String reference) {

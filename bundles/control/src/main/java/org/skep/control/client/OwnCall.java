@@ -19,6 +19,7 @@ final class OwnCall<Q, A> extends ClientCall<Q, A> {
     private final CallOptions options;
     private final AtomicBoolean over = new AtomicBoolean();
     private volatile Listener<A> listener;
+    private Metadata headers;
     private Q question;
 
     OwnCall(MethodDescriptor<Q, A> method, ServerCallHandler<Q, A> handler, CallOptions options) {
@@ -28,7 +29,8 @@ final class OwnCall<Q, A> extends ClientCall<Q, A> {
     }
 
     @Override
-    public void start(Listener<A> to, Metadata headers) {
+    public void start(Listener<A> to, Metadata with) {
+        headers = with;
         listener = to;
         // what was not sent may be asked again: this counts as sent
         options.getStreamTracerFactories().forEach(factory -> factory.newClientStreamTracer(
@@ -58,7 +60,7 @@ final class OwnCall<Q, A> extends ClientCall<Q, A> {
 
     private void serve() {
         try {
-            ServerCall.Listener<Q> asked = handler.startCall(new Answer(), new Metadata());
+            ServerCall.Listener<Q> asked = handler.startCall(new Answer(), headers);
             asked.onMessage(question);
             asked.onHalfClose();
         } catch (RuntimeException | Error e) {
@@ -85,8 +87,8 @@ final class OwnCall<Q, A> extends ClientCall<Q, A> {
         }
 
         @Override
-        public void sendHeaders(Metadata headers) {
-            listener.onHeaders(headers);
+        public void sendHeaders(Metadata sent) {
+            listener.onHeaders(sent);
         }
 
         @Override

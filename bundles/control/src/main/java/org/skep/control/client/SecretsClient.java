@@ -36,7 +36,8 @@ record SecretsClient(Api api) implements Secrets {
 
     @Override
     public void remove(String reference) {
-        api.ask(leader -> leader.removeSecret(reference(reference)));
+        String id = get(reference).getId();
+        api.ask(leader -> leader.removeSecret(reference(id)));
     }
 
     @Override

@@ -64,7 +64,8 @@ record ServicesClient(Api api) implements Services {
 
     @Override
     public void remove(String reference) {
-        api.ask(leader -> leader.removeService(reference(reference)));
+        String id = get(reference).getId();
+        api.ask(leader -> leader.removeService(reference(id)));
     }
 
     @Override

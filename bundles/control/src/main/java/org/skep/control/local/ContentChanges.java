@@ -14,7 +14,6 @@ import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ContentVersion;
 import org.skep.protocol.Driver;
-import org.skep.protocol.Ids;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -30,7 +29,7 @@ record ContentChanges<T extends Message>(ContentKind<T> kind, Transaction tx) {
     private static final int KEPT = 5;
 
     /** Adds one that {@link ContentRules} found right. */
-    StoredContent create(Annotations annotations, ByteString data, Driver templating) {
+    StoredContent create(String id, Annotations annotations, ByteString data, Driver templating) {
         if (kind.table().apply(tx).named(annotations.getName()).isPresent()) {
             throw SkepException.state(
                     "NAME_CONFLICT",
@@ -38,7 +37,7 @@ record ContentChanges<T extends Message>(ContentKind<T> kind, Transaction tx) {
                     "choose another name, or use \"" + kind.noun() + " update\"");
         }
         StoredContent first = new StoredContent(
-                Ids.random(),
+                id,
                 Meta.getDefaultInstance(),
                 annotations,
                 data,

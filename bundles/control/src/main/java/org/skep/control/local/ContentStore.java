@@ -10,6 +10,7 @@ import org.skep.protocol.control.Content;
 import org.skep.protocol.control.ContentUpdate;
 import org.skep.protocol.control.RelabelRequest;
 import org.skep.protocol.control.UpdateContentRequest;
+import org.skep.rpc.ProposedId;
 
 /** What users do with secrets or configs. */
 record ContentStore<T extends Message>(ContentKind<T> kind, ManagerStore store) {
@@ -34,8 +35,9 @@ record ContentStore<T extends Message>(ContentKind<T> kind, ManagerStore store) 
 
     T create(Annotations annotations, ByteString data, Driver templating) {
         ContentRules.check(kind, annotations, data, templating);
+        String id = ProposedId.orRandom();
         StoredContent created =
-                store.update(tx -> new ContentChanges<>(kind, tx).create(annotations, data, templating));
+                store.update(tx -> new ContentChanges<>(kind, tx).create(id, annotations, data, templating));
         Contents<T> known = new Contents<>(kind, store.known());
         return known.shown(known.version(created.id()).orElse(created));
     }

@@ -30,7 +30,7 @@ public final class LocalConfigs {
                 .addAllConfigs(part)
                 .build());
         api.one(ControlGrpc.getGetConfigMethod(), q -> get(q.getReference()));
-        api.one(ControlGrpc.getCreateConfigMethod(), this::create);
+        api.create(ControlGrpc.getCreateConfigMethod(), this::create);
         api.done(ControlGrpc.getRemoveConfigMethod(), q -> remove(q.getReference()));
         api.one(ControlGrpc.getUpdateConfigMethod(), this::update);
         api.done(ControlGrpc.getRelabelConfigMethod(), this::relabel);

@@ -14,6 +14,7 @@ import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.NetworkList;
+import org.skep.rpc.ProposedId;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 
@@ -39,7 +40,7 @@ public final class LocalNetworks {
                 .addAllNetworks(part)
                 .build());
         api.one(ControlGrpc.getGetNetworkMethod(), q -> get(q.getReference()));
-        api.one(ControlGrpc.getCreateNetworkMethod(), this::create);
+        api.create(ControlGrpc.getCreateNetworkMethod(), this::create);
         api.done(ControlGrpc.getRemoveNetworkMethod(), q -> remove(q.getReference()));
     }
 
@@ -54,7 +55,8 @@ public final class LocalNetworks {
     }
 
     public Network create(NetworkSpec spec) {
-        Network network = prepare(complete(spec));
+        Network network =
+                prepare(complete(spec)).toBuilder().setId(ProposedId.orRandom()).build();
         store.update(tx -> {
             NetworkInSwarm.checkRoom(network, tx);
             add(tx, network);

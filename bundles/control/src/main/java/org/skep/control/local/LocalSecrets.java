@@ -30,7 +30,7 @@ public final class LocalSecrets {
                 .addAllSecrets(part)
                 .build());
         api.one(ControlGrpc.getGetSecretMethod(), q -> get(q.getReference()));
-        api.one(ControlGrpc.getCreateSecretMethod(), this::create);
+        api.create(ControlGrpc.getCreateSecretMethod(), this::create);
         api.done(ControlGrpc.getRemoveSecretMethod(), q -> remove(q.getReference()));
         api.one(ControlGrpc.getUpdateSecretMethod(), this::update);
         api.done(ControlGrpc.getRelabelSecretMethod(), this::relabel);

@@ -19,6 +19,7 @@ import org.skep.protocol.control.RollbackServiceRequest;
 import org.skep.protocol.control.ServiceList;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
+import org.skep.rpc.ProposedId;
 import org.skep.store.Revisions;
 import org.skep.store.View;
 
@@ -46,7 +47,7 @@ public final class LocalServices {
                 .addAllServices(part)
                 .build());
         api.one(ControlGrpc.getGetServiceMethod(), q -> get(q.getReference()));
-        api.one(ControlGrpc.getCreateServiceMethod(), q -> create(q.getSpec(), q.getBy()));
+        api.create(ControlGrpc.getCreateServiceMethod(), q -> create(q.getSpec(), q.getBy()));
         api.one(
                 ControlGrpc.getUpdateServiceMethod(),
                 q -> update(q.getId(), q.getVersion().getIndex(), q.getSpec(), q.getBy()));
@@ -98,6 +99,7 @@ public final class LocalServices {
 
     public Service create(ServiceSpec spec, Requester by) {
         boolean named = !spec.getAnnotations().getName().isEmpty();
+        String id = ProposedId.orRandom();
         ServiceRules.check(named ? spec : withName(spec, "unnamed"));
         return written(store.update(tx -> {
             ServiceSpec complete = named
@@ -110,7 +112,7 @@ public final class LocalServices {
             }
             ServiceSpec resolved = ServiceInSwarm.resolve(complete, ServiceSpec.getDefaultInstance(), tx);
             writes.check("", ServiceSpec.getDefaultInstance(), resolved, tx);
-            return writes.create(tx, resolved, by);
+            return writes.create(tx, id, resolved, by);
         }));
     }
 

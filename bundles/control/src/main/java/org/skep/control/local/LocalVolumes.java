@@ -22,6 +22,7 @@ import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.VolumeList;
 import org.skep.protocol.control.VolumeRemoval;
+import org.skep.rpc.ProposedId;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -48,7 +49,7 @@ public final class LocalVolumes {
                 .addAllVolumes(part)
                 .build());
         api.one(ControlGrpc.getGetVolumeMethod(), q -> get(q.getReference()));
-        api.one(ControlGrpc.getCreateVolumeMethod(), this::create);
+        api.create(ControlGrpc.getCreateVolumeMethod(), this::create);
         api.one(ControlGrpc.getRemoveVolumeMethod(), q -> VolumeRemoval.newBuilder()
                 .addAllLeft(remove(q.getReference()))
                 .build());
@@ -65,7 +66,7 @@ public final class LocalVolumes {
     }
 
     public Volume create(VolumeSpec spec) {
-        Volume volume = prepare(spec);
+        Volume volume = prepare(spec).toBuilder().setId(ProposedId.orRandom()).build();
         Volume decided = store.update(tx -> add(tx, volume));
         return store.known().volumes().get(decided.getId()).orElse(decided);
     }

@@ -2,6 +2,7 @@ package org.skep.control.local;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.Done;
+import org.skep.rpc.ProposedId;
 
 /** The methods of the Control API, each bound beside what it does. */
 final class Methods {
@@ -17,8 +19,16 @@ final class Methods {
             ServerServiceDefinition.builder(ControlGrpc.getServiceDescriptor());
 
     <Q, A> void one(MethodDescriptor<Q, A> method, Function<Q, A> answer) {
-        all.addMethod(
-                method, ServerCalls.asyncUnaryCall((request, to) -> Responses.one(to, () -> answer.apply(request))));
+        all.addMethod(method, unary(answer));
+    }
+
+    /** @param answer gives the object the {@link ProposedId} */
+    <Q, A> void create(MethodDescriptor<Q, A> method, Function<Q, A> answer) {
+        all.addMethod(method, ProposedId.toldTo(unary(answer)));
+    }
+
+    private static <Q, A> ServerCallHandler<Q, A> unary(Function<Q, A> answer) {
+        return ServerCalls.asyncUnaryCall((request, to) -> Responses.one(to, () -> answer.apply(request)));
     }
 
     <Q> void done(MethodDescriptor<Q, Done> method, Consumer<Q> action) {

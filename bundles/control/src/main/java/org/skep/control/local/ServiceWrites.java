@@ -4,7 +4,6 @@ import com.google.protobuf.Timestamp;
 import java.time.Clock;
 import java.time.Instant;
 import org.skep.protocol.Endpoint;
-import org.skep.protocol.Ids;
 import org.skep.protocol.JobStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -40,10 +39,10 @@ record ServiceWrites(Strategies strategies, RoutingMesh mesh, MountedVolumeRules
         mesh.check(before, after, view);
     }
 
-    Service create(Transaction tx, ServiceSpec spec, Requester by) {
+    Service create(Transaction tx, String id, ServiceSpec spec, Requester by) {
         LocalVolumes.createMounted(ServiceSpec.getDefaultInstance(), spec, tx);
         Service.Builder made = Service.newBuilder()
-                .setId(Ids.random())
+                .setId(id)
                 .setSpec(spec)
                 .setSpecVersion(Version.getDefaultInstance())
                 // without ports and networks, that is all there is to allocate: it need not be written again
@@ -54,7 +53,7 @@ record ServiceWrites(Strategies strategies, RoutingMesh mesh, MountedVolumeRules
                     .setLastExecution(now()));
         }
         tx.create(Revisions.record(tx, made.build(), by, 0));
-        return stored(tx, made.getId());
+        return stored(tx, id);
     }
 
     /** Without a difference, an update that was paused goes on, and a job runs again. */

@@ -13,6 +13,7 @@ import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ContentVersion;
 import org.skep.protocol.Driver;
+import org.skep.protocol.Ids;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Network;
@@ -95,7 +96,7 @@ final class StackDeployment {
         ContentChanges<T> contents = new ContentChanges<>(kind, tx);
         Optional<StoredContent> present = kind.table().apply(tx).named(name).map(kind.read());
         if (present.isEmpty()) {
-            contents.create(annotations, data, templating);
+            contents.create(Ids.random(), annotations, data, templating);
             note(Action.CREATE, kind.noun(), name);
             return;
         }
@@ -172,7 +173,7 @@ final class StackDeployment {
         }
         // A service cannot change its mode: another one takes its place.
         present.ifPresent(service -> ServiceWrites.remove(tx, service));
-        Service service = writes.create(tx, resolved, by);
+        Service service = writes.create(tx, Ids.random(), resolved, by);
         note(present.isPresent() ? Action.UPDATE : Action.CREATE, service, before, present.isPresent());
         return new Written(service.getId(), before, resolved);
     }

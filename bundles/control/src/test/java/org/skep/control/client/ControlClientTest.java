@@ -290,17 +290,17 @@ class ControlClientTest {
     }
 
     @Test
-    void aWriteIsNotRepeatedWhenItsLeaderDies() throws Exception {
+    void aWriteThatCouldHappenTwiceIsNotRepeatedWhenItsLeaderDies() throws Exception {
         CountDownLatch arrived = new CountDownLatch(1);
         Staged silent = silent(a, arrived);
-        CompletableFuture<Service> write = later(() -> b.control.services().create(spec("web"), ANN));
+        CompletableFuture<?> write =
+                later(() -> b.control.stacks().deploy("shop", StackSpec.getDefaultInstance(), false, ANN));
         arrived.await();
 
         a.die();
 
-        assertRefused("OUTCOME_UNKNOWN", "may or may not have been made (look with \"service ls\"", write);
+        assertRefused("OUTCOME_UNKNOWN", "may or may not have been made (look with \"stack history shop\"", write);
         assertThat(silent.asked).hasSize(1);
-        assertThat(managers.store().view().services().size()).isZero();
     }
 
     @Test
@@ -315,7 +315,7 @@ class ControlClientTest {
         managers.lead("c");
 
         assertThat(get(read)).hasSize(3);
-        assertRefused("OUTCOME_UNKNOWN", "may or may not", write);
+        assertThat(get(write)).isEqualTo(b.control.services().get("web"));
     }
 
     @Test
@@ -323,10 +323,9 @@ class ControlClientTest {
         Staged unsure = Staged.refusing(SkepException.state("OUTCOME_UNKNOWN", "this manager lost the lead", ""));
         a.serve(unsure);
 
-        assertRefused("OUTCOME_UNKNOWN", "look with \"node ls\"", () -> {
-            b.control.nodes().remove("n", true);
-            return null;
-        });
+        assertRefused("OUTCOME_UNKNOWN", "look with \"volume ls\"", () -> b.control
+                .volumes()
+                .remove("v"));
         assertThat(unsure.asked).hasSize(1);
     }
 

@@ -1,6 +1,7 @@
 package org.skep.control.client;
 
 import io.grpc.Channel;
+import io.grpc.ServerInterceptor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,7 +72,7 @@ final class Managers implements AutoCloseable {
         }
 
         /** It answers others as {@code change} has it. */
-        void serve(Staged answers) {
+        void serve(ServerInterceptor answers) {
             server.close();
             server = new ControlServer(local.control(), answers);
         }

@@ -37,8 +37,10 @@ import org.skep.control.Clusters;
 import org.skep.control.Plugins;
 import org.skep.control.Services;
 import org.skep.protocol.ClusterSpec;
+import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
+import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.ControlGrpc;
@@ -132,7 +134,6 @@ class TypedCallsTest {
                         .rollback("x", 4, OptionalLong.empty(), ANN)),
                 call("GetServiceHistory reference: \"x\"", a -> new ServicesClient(a).history("x")),
                 call("ExplainService reference: \"x\"", a -> new ServicesClient(a).explain("x")),
-                call("RemoveService reference: \"x\"", a -> done(() -> new ServicesClient(a).remove("x"))),
                 call("ListTasks", a -> new TasksClient(a).list()),
                 call("ListTasksOfService reference: \"x\"", a -> new TasksClient(a).ofService("x")),
                 call("ListTasksOnNode reference: \"x\"", a -> new TasksClient(a).onNode("x")),
@@ -148,19 +149,14 @@ class TypedCallsTest {
                                         NodeSpec.newBuilder()
                                                 .setDesiredRole(NodeRole.NODE_ROLE_MANAGER)
                                                 .build())),
-                call(
-                        "RemoveNode reference: \"x\" force: true",
-                        a -> done(() -> new NodesClient(a, () -> "me").remove("x", true))),
                 call("ListNetworks", a -> new NetworksClient(a).list()),
                 call("GetNetwork reference: \"x\"", a -> new NetworksClient(a).get("x")),
-                call("RemoveNetwork reference: \"x\"", a -> done(() -> new NetworksClient(a).remove("x"))),
                 call("CheckNetwork reference: \"x\"", a -> new NetworksClient(a).check("x")),
                 call("ListVolumes", a -> new VolumesClient(a).list()),
                 call("GetVolume reference: \"x\"", a -> new VolumesClient(a).get("x")),
                 call("RemoveVolume reference: \"x\"", a -> done(() -> new VolumesClient(a).remove("x"))),
                 call("ListConfigs", a -> new ConfigsClient(a).list()),
                 call("GetConfig reference: \"x\"", a -> new ConfigsClient(a).get("x")),
-                call("RemoveConfig reference: \"x\"", a -> done(() -> new ConfigsClient(a).remove("x"))),
                 call("GetConfigHistory reference: \"x\"", a -> new ConfigsClient(a).history("x")),
                 call("UpdateConfig id: \"x\" after: 4 data: \"y\" " + by, a -> new ConfigsClient(a)
                         .update("x", 4, ByteString.copyFromUtf8("y"), ANN)),
@@ -172,7 +168,6 @@ class TypedCallsTest {
                         .create(SecretSpec.newBuilder()
                                 .setData(ByteString.copyFromUtf8("y"))
                                 .build())),
-                call("RemoveSecret reference: \"x\"", a -> done(() -> new SecretsClient(a).remove("x"))),
                 call("GetSecretHistory reference: \"x\"", a -> new SecretsClient(a).history("x")),
                 call("UpdateSecret id: \"x\" after: 4 data: \"y\" " + by, a -> new SecretsClient(a)
                         .update("x", 4, ByteString.copyFromUtf8("y"), ANN)),
@@ -211,6 +206,22 @@ class TypedCallsTest {
         call.make(api);
 
         assertThat(asked).containsExactly(expected);
+    }
+
+    @Test
+    void objectsAreRemovedByTheirId() {
+        answers.put("GetNode", Node.newBuilder().setId("n").build());
+        answers.put("GetSecret", Secret.newBuilder().setId("s").build());
+
+        new NodesClient(api, () -> "me").remove("x", true);
+        new SecretsClient(api).remove("y");
+
+        assertThat(asked)
+                .containsExactly(
+                        "GetNode reference: \"x\"",
+                        "RemoveNode reference: \"n\" force: true",
+                        "GetSecret reference: \"y\"",
+                        "RemoveSecret reference: \"s\"");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.skep.control.local;
 
 import java.time.Duration;
+import java.util.Map;
 import org.skep.api.node.SwarmMembership;
 import org.skep.protocol.session.LogBroker;
 import org.skep.protocol.session.ReachBroker;
@@ -56,6 +57,8 @@ public final class LocalControls {
         access.bindMembership(membership);
         access.bindStore(store);
         access.bindConsensus(consensus);
+        drivers.bindVolume(new PickyVolumes(), Map.of("skep.driver", "local"));
+        drivers.bindNetwork(new PickyNetworks(), Map.of("skep.driver", "bridge"));
         changes.bindStore(store);
         events.bindStore(store);
         events.bindConsensus(consensus);

@@ -10,7 +10,6 @@ import static org.skep.control.local.Manager.spec;
 import static org.skep.control.testing.Users.ANN;
 
 import com.google.protobuf.ByteString;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -22,10 +21,6 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
-import org.skep.api.network.NetworkDescription;
-import org.skep.api.network.NetworkDriver;
-import org.skep.api.volume.VolumeDescription;
-import org.skep.api.volume.VolumeDriver;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigSpec;
@@ -51,50 +46,6 @@ import org.skep.protocol.placement.ConstraintRejection;
 class LocalObjectsTest {
 
     private final Manager manager = Manager.leading();
-
-    /** Accepts what has no option {@code bad}; everything else it must not be asked for. */
-    private static final class PickyVolumes implements VolumeDriver {
-        @Override
-        public void validate(Map<String, String> options) {
-            if (options.containsKey("bad")) {
-                throw SkepException.user("INVALID_OPTION", "unknown option bad", "");
-            }
-        }
-
-        @Override
-        public Path mount(VolumeDescription volume, String taskId) {
-            throw new AssertionError("control must not mount");
-        }
-
-        @Override
-        public void unmount(VolumeDescription volume, String taskId) {
-            throw new AssertionError("control must not unmount");
-        }
-
-        @Override
-        public void remove(VolumeDescription volume) {
-            throw new AssertionError("control must not remove");
-        }
-    }
-
-    private static final class PickyNetworks implements NetworkDriver {
-        @Override
-        public void validate(NetworkDescription network) {
-            if (network.options().containsKey("bad")) {
-                throw SkepException.user("INVALID_OPTION", "unknown option bad", "");
-            }
-        }
-
-        @Override
-        public String ensure(NetworkDescription network) {
-            throw new AssertionError("control must not make networks");
-        }
-
-        @Override
-        public void release(NetworkDescription network) {
-            throw new AssertionError("control must not release networks");
-        }
-    }
 
     @BeforeEach
     void drivers() {

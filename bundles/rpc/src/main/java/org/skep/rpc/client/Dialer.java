@@ -20,7 +20,7 @@ final class Dialer {
 
     /** There are other managers to ask than one whose host is gone. */
     private static final int CONNECT_MILLIS = 2_000;
-    /** Managers ping after two seconds. */
+
     static final Duration SILENCE = Duration.ofSeconds(5);
 
     private static final long UNUSED_SECONDS = 60;

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends a connection whose other end has gone silent. A manager pings every connection that it hears nothing from; as it
- * may be hearing from us and have nothing to say, it is asked once before it is given up.
+ * Ends a connection whose other end has gone silent. As a manager may have nothing to say, and its own pings are too
+ * rare, it is asked once before it is given up.
  */
 final class LifeSigns extends IdleStateHandler {
 

@@ -21,6 +21,7 @@ import org.skep.protocol.control.Reference;
 import org.skep.rpc.RemoteErrors;
 import org.skep.rpc.leader.LeaderChannel.Target;
 import org.skep.rpc.leader.Terms.Kind;
+import org.skep.rpc.transport.Headers;
 
 /**
  * One call of the leader, by as many attempts as it takes. What the caller has said is kept for as long as it may have to be
@@ -150,6 +151,7 @@ final class LeaderCall<Q, A> extends ClientCall<Q, A> implements Attempt.Maker<A
         if (ready && !begun) {
             begun = true;
             terms = said.isEmpty() ? terms : terms.with(said.get(0));
+            terms.creation().ifPresent(creation -> headers.put(Headers.PROPOSED_ID, creation.id()));
             next();
         }
     }
@@ -268,6 +270,8 @@ final class LeaderCall<Q, A> extends ClientCall<Q, A> implements Attempt.Maker<A
             leaders.hope();
             if (status.isOk() || doubt == null) {
                 finish(status, trailers);
+            } else if (terms.removed(trailers)) {
+                succeed(Terms.done(method));
             } else {
                 wonder();
             }
@@ -318,13 +322,12 @@ final class LeaderCall<Q, A> extends ClientCall<Q, A> implements Attempt.Maker<A
             return;
         }
         ClientCall<Reference, A> look = channel.newCall(terms.look(method), options, Terms.READ);
-        ClientCalls.asyncUnaryCall(look, Terms.object(request), new StreamObserver<>() {
+        ClientCalls.asyncUnaryCall(look, terms.object(request), new StreamObserver<>() {
             @Override
             public void onNext(A object) {
                 later(() -> {
-                    if (Terms.made(request, object)) {
-                        answer.add(object);
-                        finish(Status.OK, new Metadata());
+                    if (terms.made(request, object)) {
+                        succeed(object);
                     }
                 });
             }
@@ -339,6 +342,13 @@ final class LeaderCall<Q, A> extends ClientCall<Q, A> implements Attempt.Maker<A
                 later(() -> refuse(unknown));
             }
         });
+    }
+
+    private void succeed(A with) {
+        // The lost leader's answer may have come without its end.
+        answer.clear();
+        answer.add(with);
+        finish(Status.OK, new Metadata());
     }
 
     private void finish(Status status, Metadata trailers) {

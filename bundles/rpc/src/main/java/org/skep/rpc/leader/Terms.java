@@ -8,19 +8,31 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.grpc.protobuf.ProtoUtils;
+import java.io.InputStream;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.skep.api.ErrorCodes;
+import org.skep.protocol.Ids;
 import org.skep.protocol.control.Reference;
 import org.skep.protocol.leader.Change;
 import org.skep.protocol.leader.Leader;
+import org.skep.rpc.RemoteErrors;
 
 /**
  * What a method declares for the case that the leader is lost, as {@code leader.proto} has it.
  *
  * @param change of one that changes something
+ * @param creation of a request that creates an object
  */
-record Terms(Kind kind, Change change) {
+record Terms(Kind kind, Change change, Optional<Creation> creation) {
+
+    /**
+     * @param id proposed for the object
+     * @param named whether the request names it; else the leader does
+     */
+    record Creation(String id, boolean named) {}
 
     enum Kind {
         READ,
@@ -35,6 +47,10 @@ record Terms(Kind kind, Change change) {
     static final Terms READ = new Terms(Kind.READ, Change.getDefaultInstance());
 
     private static final Pattern FIELD = Pattern.compile("\\{(\\w+)}");
+
+    Terms(Kind kind, Change change) {
+        this(kind, change, Optional.empty());
+    }
 
     static Terms of(MethodDescriptor<?, ?> method) {
         if (!(method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier declared)) {
@@ -54,6 +70,10 @@ record Terms(Kind kind, Change change) {
 
     /** What they come to for this request. */
     Terms with(Object request) {
+        if (!change().getCreates().isEmpty()) {
+            boolean named = !value((Message) request, change().getCreates()).equals("");
+            return new Terms(kind, change(), Optional.of(new Creation(Ids.random(), named)));
+        }
         boolean change = kind != Kind.CHANGE
                 || (change().getWhen().isEmpty() || is(request, change().getWhen()))
                         && (change().getUnless().isEmpty() || !is(request, change().getUnless()));
@@ -64,8 +84,11 @@ record Terms(Kind kind, Change change) {
         return (boolean) value((Message) request, field);
     }
 
-    private static Object value(Message message, String field) {
-        return message.getField(message.getDescriptorForType().findFieldByName(field));
+    /** @param path names of fields, with dots between them */
+    private static Object value(Message message, String path) {
+        String[] fields = path.split("\\.", 2);
+        Object value = message.getField(message.getDescriptorForType().findFieldByName(fields[0]));
+        return fields.length == 1 ? value : value((Message) value, fields[1]);
     }
 
     /** Whether the answer is handed over once all of it is there, so that the question may be repeated until then. */
@@ -75,7 +98,20 @@ record Terms(Kind kind, Change change) {
 
     /** Whether it does no harm to ask again what may have been done. */
     boolean repeatable() {
-        return kind == Kind.READ || change.getVersioned();
+        return kind == Kind.READ
+                || change.getVersioned()
+                || change.getRemoves()
+                || creation.filter(Creation::named).isPresent();
+    }
+
+    /** Whether a refusal says that the object which was to be removed is gone. */
+    boolean removed(Metadata trailers) {
+        return change.getRemoves() && RemoteErrors.code(trailers).equals(Optional.of(ErrorCodes.NOT_FOUND));
+    }
+
+    /** The answer of a method that has nothing to say. */
+    static <A> A done(MethodDescriptor<?, A> method) {
+        return method.parseResponse(InputStream.nullInputStream());
     }
 
     /** The command that shows whether this change was made. */
@@ -108,14 +144,14 @@ record Terms(Kind kind, Change change) {
     }
 
     /** The object that a request changes. */
-    static Reference object(Object request) {
+    Reference object(Object request) {
         return Reference.newBuilder()
-                .setReference((String) value((Message) request, "id"))
+                .setReference(creation.map(Creation::id).orElseGet(() -> (String) value((Message) request, "id")))
                 .build();
     }
 
     /** Whether an object is as the request was to make it. */
-    static boolean made(Object request, Object object) {
-        return value((Message) request, "spec").equals(value((Message) object, "spec"));
+    boolean made(Object request, Object object) {
+        return creation.isPresent() || value((Message) request, "spec").equals(value((Message) object, "spec"));
     }
 }

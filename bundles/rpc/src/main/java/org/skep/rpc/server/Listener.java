@@ -28,7 +28,9 @@ final class Listener implements Loopback.Serving {
 
     private static final int RESETS = 2_000;
     private static final int RESETS_PERIOD_SECONDS = 10;
-    private static final long PING_AFTER_MILLIS = 2_000;
+    /** The least that gRPC takes: its {@code KeepAliveManager} rounds less up to this. */
+    private static final long PING_AFTER_MILLIS = 10_000;
+
     private static final long PING_ANSWER_MILLIS = 3_000;
     private static final long UNUSED_SECONDS = 300;
     private static final long CLOSE_SECONDS = 5;

@@ -30,6 +30,9 @@ public final class Headers {
     /** With the refusal of a call that was passed on, of which nothing has been done. */
     public static final Metadata.Key<String> NOT_TAKEN = key("skep-not-taken");
 
+    /** For the object that the call creates. */
+    public static final Metadata.Key<String> PROPOSED_ID = key("skep-proposed-id");
+
     private static final List<Metadata.Key<String>> OF_MANAGERS =
             List.of(FORWARDED, FORWARDED_CN, FORWARDED_ORG, FORWARDED_OU, REMOTE_ADDRESS, REDIRECT);
 

@@ -3,6 +3,7 @@ package org.skep.rpc.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors;
+import com.google.protobuf.DynamicMessage;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.util.Collection;
@@ -34,10 +35,13 @@ class TermsTest {
                 .isEqualTo(!terms.change().getLook().isEmpty());
         ProtoMethodDescriptorSupplier declared = (ProtoMethodDescriptorSupplier) method.getSchemaDescriptor();
         Descriptors.Descriptor request = declared.getMethodDescriptor().getInputType();
-        terms.look(com.google.protobuf.DynamicMessage.getDefaultInstance(request));
+        DynamicMessage empty = DynamicMessage.getDefaultInstance(request);
+        terms.look(empty);
         if (!terms.change().getMade().isEmpty()) {
-            assertThat(request.findFieldByName("spec")).isNotNull();
-            assertThat(request.findFieldByName("id")).isNotNull();
+            if (terms.with(empty).creation().isEmpty()) {
+                assertThat(request.findFieldByName("spec")).isNotNull();
+                assertThat(request.findFieldByName("id")).isNotNull();
+            }
             assertThat(declared.getServiceDescriptor()
                             .findMethodByName(terms.change().getMade()))
                     .isNotNull();
