@@ -71,10 +71,10 @@ public final class ReleaseTrial {
         for (Host host : others) {
             upgrade(host, writers);
         }
-        Result refused = secret(others.get(others.size() - 1));
-        if (!refused.err().contains("Skep on " + leader + " does not know secrets yet")) {
-            throw new AssertionError("with one manager left: " + refused);
-        }
+        // A node says what it knows a moment after it is back.
+        Swarm.eventually("the leader alone is named", () -> secret(others.get(others.size() - 1))
+                .err()
+                .contains("Skep on " + leader + " does not know secrets yet"));
         upgrade(leader, writers);
         Swarm.eventually("secrets can be used", () -> secret(leader).status() == 0);
     }

@@ -70,6 +70,9 @@ final class Writers implements AutoCloseable {
     }
 
     private synchronized void noteSilence() {
+        if (ended) {
+            return; // The others have stopped asking.
+        }
         long now = System.nanoTime();
         longestSilence = Math.max(longestSilence, now - lastAcknowledged);
         lastAcknowledged = now;

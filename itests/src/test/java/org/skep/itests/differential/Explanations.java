@@ -15,7 +15,7 @@ import org.skep.itests.differential.Transcript.Difference;
 
 /**
  * Why Skep differs: {@code explanations.txt} has paragraphs, each a sentence after a {@code #}, then patterns of the
- * differences that it explains.
+ * differences that it explains. Each pattern has to be needed, unless its sentence begins with "Sometimes".
  */
 final class Explanations {
 
@@ -56,6 +56,7 @@ final class Explanations {
     List<String> unused() {
         return explained.entrySet().stream()
                 .filter(entry -> entry.getValue().isEmpty())
+                .filter(entry -> !sentences.get(entry.getKey()).startsWith("Sometimes"))
                 .map(entry -> entry.getKey().pattern())
                 .toList();
     }

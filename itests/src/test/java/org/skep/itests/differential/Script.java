@@ -70,7 +70,7 @@ final class Script {
         until("service ls --filter name=" + service + " --format '{{.Replicas}}'", "^" + Pattern.quote(replicas));
     }
 
-    /** Waits for the end of an update. */
+    /** Waits for the end of an update, in a state that matches. */
     void untilUpdate(String service, String state) {
         until(
                 "service inspect --format '{{if .UpdateStatus}}{{.UpdateStatus.State}}{{end}}' " + service,

@@ -6,6 +6,8 @@ final class Tutorial {
     private static final String SLEEP = " busybox sleep 100000";
     /** What ended is told to stop a moment later. */
     private static final String ENDS = "service ps --format '{{.DesiredState}} {{.CurrentState}}' ";
+    /** Swarm mode may call the end of a rollback by either name. Which it was is written down and compared. */
+    private static final String ROLLED_BACK = "(rollback_)?completed";
 
     private final Script script;
 
@@ -75,7 +77,7 @@ final class Tutorial {
                 "update status", "service inspect --format '{{.UpdateStatus.State}} {{.UpdateStatus.Message}}' web");
         script.showTasks("tasks after update", "web");
         script.run("service rollback --detach web");
-        script.untilUpdate("web", "rollback_completed");
+        script.untilUpdate("web", ROLLED_BACK);
         script.untilReplicas("web", "2/2");
         script.show(
                 "rollback status", "service inspect --format '{{.UpdateStatus.State}} {{.UpdateStatus.Message}}' web");
@@ -105,7 +107,7 @@ final class Tutorial {
         script.run("service update --detach --args /no-such-program reverted");
         script.run("service update --detach --args /no-such-program careless");
         script.untilUpdate("paused", "paused");
-        script.untilUpdate("reverted", "rollback_completed");
+        script.untilUpdate("reverted", ROLLED_BACK);
         script.untilUpdate("careless", "completed");
         script.untilReplicas("reverted", "3/3");
         script.untilReplicas("careless", "0/3");

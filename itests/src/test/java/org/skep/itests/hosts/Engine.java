@@ -39,6 +39,7 @@ public final class Engine {
     }
 
     public void launch() {
+        shareData();
         try {
             Path configuration = host.home().resolve("daemon.json");
             Files.writeString(configuration, "{}");
@@ -62,6 +63,15 @@ public final class Engine {
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /**
+     * As systemd has all mounts. Else each run of the engine mounts the directory anew, and so hides from itself what the last one
+     * mounted while it ended: such a container can never be removed.
+     */
+    private void shareData() {
+        String once = "mkdir -p \"$0\"; mountpoint -q \"$0\" || mount --bind --make-shared \"$0\" \"$0\"";
+        host.run("sh", "-c", once, data().toString()).expectSuccess();
     }
 
     /** As a service manager does it: its containers end with it. */

@@ -594,7 +594,7 @@ class DockerRuntimeTest {
         task.prepare();
         task.start();
         task.logs(new LogOptions(true, -1, Instant.MIN, true, true), new RecordingSink());
-        assertThat(docker()).hasSizeGreaterThan(others.size());
+        assertThat(docker()).as("threads of its own").anyMatch(thread -> !others.contains(thread));
         task.close();
         shortLived.close();
         eventually("its threads are gone", () -> others.containsAll(docker()));
