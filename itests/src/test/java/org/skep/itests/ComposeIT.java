@@ -124,6 +124,9 @@ class ComposeIT {
                         .out())
                 .isEqualTo("kept\ntyped");
 
+        assertThat(compose("run", "--rm", "-T", "box", "nosuchcmd").expect(127).err())
+                .contains("nosuchcmd");
+
         compose("exec", "box", "touch", "/written").expectSuccess();
         compose("stop", "box").expectSuccess();
         assertThat(container("box")).isEmpty();

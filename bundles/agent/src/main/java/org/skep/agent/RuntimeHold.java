@@ -132,10 +132,9 @@ final class RuntimeHold {
         return present().map(TaskController::status);
     }
 
-    Optional<Integer> exitCode() {
-        return present()
-                .map(held -> held.exited().toCompletableFuture().getNow(null))
-                .map(TaskExit::code);
+    /** Empty until the task has ended. */
+    Optional<TaskExit> exit() {
+        return present().map(held -> held.exited().toCompletableFuture().getNow(null));
     }
 
     /** Lets go of the task, which runs on. */

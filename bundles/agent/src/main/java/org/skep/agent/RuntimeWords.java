@@ -27,10 +27,13 @@ final class RuntimeWords {
                 builder.setPortStatus(ports(known, record));
             });
         } else if (outcome instanceof Outcome.Exited exited) {
+            if (act == Act.START) {
+                runtime.status().ifPresent(known -> container.setContainerId(known.runtimeId()));
+            }
             container.setPid(0).setExitCode(exited.exit().code());
         } else if (TaskStep.over(status.getState())) {
             container.setPid(0);
-            runtime.exitCode().ifPresent(container::setExitCode);
+            runtime.exit().ifPresent(exit -> container.setExitCode(exit.code()));
         } else {
             return status;
         }

@@ -302,6 +302,11 @@ final class TaskManager {
                     preparedHere = true;
                 }
                 runtime.controller().start();
+                Optional<TaskExit> exit = runtime.exit();
+                if (exit.isPresent()) {
+                    // Reporting RUNNING now would stop the task that this one replaces, and start dependent services.
+                    return new Outcome.Exited(exit.get());
+                }
                 around.attachments().connected(record.content());
                 startedHere = true;
             }

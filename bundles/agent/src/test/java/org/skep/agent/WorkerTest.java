@@ -114,6 +114,19 @@ class WorkerTest extends WorkerSetup {
                 .isEqualTo(3);
     }
 
+    @Test
+    void aTaskThatEndsWhileItStartsIsNeverReportedAsRunning() {
+        host.image("job", Workload.exiting(0)).image("crash", Workload.exiting(3));
+        manager.assign(task("t1", container -> container.setImage("job")));
+        manager.assign(task("t2", container -> container.setImage("crash")));
+        await("t1", TaskState.COMPLETE);
+        await("t2", TaskState.FAILED);
+        assertThat(manager.states("t1")).doesNotContain(TaskState.RUNNING);
+        assertThat(manager.states("t2")).doesNotContain(TaskState.RUNNING);
+        assertThat(manager.status("t2").orElseThrow().getContainer().getContainerId())
+                .isNotEmpty();
+    }
+
     /** Its successor waits for that. */
     @Test
     void reportsATaskThatWasOverBeforeThisNodeHeardOfIt() {

@@ -6,6 +6,7 @@ import java.util.SplittableRandom;
 import org.skep.protocol.CrashLoop;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 
 /**
@@ -32,6 +33,7 @@ final class BackOff {
         int failures = failures(ended, service);
         return CrashLoop.newBuilder()
                 .setFailures(failures)
+                .setRejected(ended.getStatus().getState() == TaskState.REJECTED)
                 .setNextTry(Times.timestamp(now.plus(delay(successor, failures))))
                 .build();
     }

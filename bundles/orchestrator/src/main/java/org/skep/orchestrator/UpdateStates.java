@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateStatus;
@@ -89,6 +90,13 @@ final class UpdateStates {
         return paused(service, "due to failure or early termination of task " + failed.getId());
     }
 
+    /** A rollback replaces the failed task, so its message keeps the task's error. */
+    private static String dueTo(Task failed) {
+        TaskStatus status = failed.getStatus();
+        String error = status.getState() == TaskState.COMPLETE ? "task: exited with code 0" : status.getErr();
+        return "due to failure or early termination of task " + failed.getId() + (error.isEmpty() ? "" : ": " + error);
+    }
+
     static Service pausedByDelay(Service service, Task overdue, Duration limit) {
         TaskStatus status = overdue.getStatus();
         String reason = status.getErr().isEmpty() ? status.getMessage() : status.getErr();
@@ -124,7 +132,7 @@ final class UpdateStates {
                 .setUpdateStatus(UpdateStatus.newBuilder()
                         .setState(UpdateState.ROLLBACK_STARTED)
                         .setStartedAt(Times.timestamp(now))
-                        .setMessage("update rolled back due to failure or early termination of task " + failed.getId()))
+                        .setMessage("update rolled back " + dueTo(failed)))
                 .build();
     }
 }

@@ -267,6 +267,8 @@ final class FakeSwarm {
                     .setAppliedAt(Times.timestamp(loops.now()));
             if (state == TaskState.RUNNING) {
                 status.setRunningSince(Times.timestamp(loops.now()));
+            } else if (state == TaskState.FAILED) {
+                status.setErr("task: non-zero exit (1)");
             }
             tx.update(task.toBuilder()
                     .setStatus(

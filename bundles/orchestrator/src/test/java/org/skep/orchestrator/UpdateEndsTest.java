@@ -116,7 +116,9 @@ class UpdateEndsTest {
         assertThat(revisions.get(0).getRollbackTo()).isEqualTo(1);
         assertThat(revisions.get(0).getBy()).isEqualTo(Revisions.SWARM);
         assertThat(swarm.service("web").getRevision()).isEqualTo(2);
-        assertThat(message()).startsWith("update rolled back due to failure or early termination of task ");
+        assertThat(message())
+                .matches(
+                        "update rolled back due to failure or early termination of task \\S+: task: non-zero exit \\(1\\)");
     }
 
     @ParameterizedTest

@@ -20,7 +20,8 @@ public interface TaskController extends AutoCloseable {
     void prepare() throws InterruptedException;
 
     /**
-     * Starts the task; with a health check, returns when it is healthy for the first time.
+     * Starts the task; with a health check, returns when it is healthy for the first time. May also return because the
+     * task has ended: {@link #exited} is complete then, and the task is never reported as running.
      *
      * @throws org.skep.api.SkepException the task has failed with that message; with the code {@link
      *     RuntimeDriver#UNAVAILABLE} it has not, and {@code start} is called again

@@ -21,6 +21,11 @@ final class SpecReplacement {
         if (tasksDiffer(before.getSpec(), next)) {
             changed.setSpecVersion(before.getMeta().getVersion());
         }
+        if (!next.getReplicated().getResting()) {
+            changed.clearReplicasBeforeStop();
+        } else if (!before.getSpec().getReplicated().getResting()) {
+            changed.setReplicasBeforeStop(before.getSpec().getReplicated().getReplicas());
+        }
     }
 
     /**

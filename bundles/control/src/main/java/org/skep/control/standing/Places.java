@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -31,6 +32,12 @@ final class Places {
 
     /** So many tasks that ended one after another, each of them soon, are no accident. */
     private static final int LOOP = 3;
+
+    /** The most attempts that a job gets before it counts as stuck, even if its restart policy allows more. */
+    private static final int MAX_JOB_ATTEMPTS = 6;
+
+    /** How long a node may report the same obstacle to preparing a task, such as an engine that does not answer. */
+    private static final Duration PREPARE_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration SOON = Duration.ofSeconds(10);
 
@@ -85,8 +92,35 @@ final class Places {
                 service.getSpec().getAnnotations().getName() + "." + suffix,
                 task,
                 !counting.isEmpty(),
-                counting.isEmpty() ? Phase.UNDER_WAY : phase(task, counting),
+                counting.isEmpty() ? phaseWithoutTask(task) : phase(task, counting),
                 reasons.of(task, newestFirst));
+    }
+
+    /** The restart policy may leave a slot empty after its task was stopped or lost with its node. */
+    private Phase phaseWithoutTask(Task newest) {
+        RestartPolicy policy = newest.getSpec().getRestart();
+        boolean abandoned = service.getSpec().getReplicated().getReplicas() > 0
+                && (TaskStatuses.runsOnce(newest.getSpec()) || policy.getMaxAttempts() > 0)
+                && newest.getDesiredState() == TaskState.SHUTDOWN
+                && !newest.getResting()
+                && !Outdated.test(newest, service, nodes)
+                && lasts(newest, PATIENCE);
+        return abandoned ? Phase.STUCK : Phase.UNDER_WAY;
+    }
+
+    /** The newest task that ended although it should not have; of the current specification unless {@code any}. */
+    Optional<Task> lastFailure(Collection<Task> tasks, boolean any) {
+        return tasks.stream()
+                .filter(task -> ended(task) && !completed(task) || TaskStatuses.isUnhealthy(task))
+                .filter(task -> any || counts(task) && (!Standing.isJob(service) || ofThisRun(task)))
+                .max(OLDEST_FIRST);
+    }
+
+    /** Whether the task has done its work and is not restarted. */
+    private boolean completed(Task task) {
+        TaskStatus status = task.getStatus();
+        return status.getState() == TaskState.COMPLETE
+                && (Standing.isJob(service) || TaskStatuses.runsOnce(task.getSpec()) && !status.getDisrupted());
     }
 
     private static int rank(Task task) {
@@ -97,9 +131,8 @@ final class Places {
     private boolean counts(Task task) {
         boolean present = task.getDesiredState() != TaskState.REMOVE && (wanted(task) || ended(task));
         return present
-                && (Standing.isJob(service)
-                        ? task.getStatus().getState() == TaskState.COMPLETE || reachable(task)
-                        : !Outdated.test(task, service, nodes) && reachable(task));
+                && (Standing.isJob(service) || !Outdated.test(task, service, nodes))
+                && (completed(task) || reachable(task));
     }
 
     /** What ended on a drained node has no successor there. */
@@ -126,29 +159,47 @@ final class Places {
 
     private Phase phase(Task task, List<Task> place) {
         TaskStatus status = task.getStatus();
-        if (status.getState() == (Standing.isJob(service) ? TaskState.COMPLETE : TaskState.RUNNING)) {
+        if (completed(task) || !Standing.isJob(service) && status.getState() == TaskState.RUNNING) {
             return Phase.CONVERGED;
+        }
+        if (TaskStatuses.waitsForDependency(task)) {
+            // If the dependency makes no progress, the dependency is the service that is stuck.
+            return Phase.UNDER_WAY;
         }
         boolean stuck;
         if (ended(task)) {
             // The orchestrator has left it at that, or else there is another one, or will be when its time has come.
             stuck = wanted(task) ? loops(task, place) || isRefused(place) : lasts(task, REACTION);
         } else {
-            boolean waits = !status.getErr().isEmpty() && status.getWaitsFor().isEmpty() && lasts(task, PATIENCE);
+            boolean waits = (!status.getErr().isEmpty() && status.getWaitsFor().isEmpty() && lasts(task, PATIENCE))
+                    || TaskStatuses.isUnhealthy(task)
+                    || cannotPrepare(task);
             // A job's task that runs may well complete.
             stuck = status.getState() != TaskState.RUNNING && (waits || loops(task, place) || isRefused(place));
         }
         return stuck ? Phase.STUCK : Phase.UNDER_WAY;
     }
 
-    private static boolean loops(Task task, List<Task> place) {
-        return task.getCrashLoop().getFailures() >= LOOP
+    /** A node replaces the message "preparing" only to report an obstacle. A slow image pull is not one. */
+    private boolean cannotPrepare(Task task) {
+        TaskStatus status = task.getStatus();
+        return status.getState() == TaskState.PREPARING
+                && !status.getMessage().isEmpty()
+                && !status.getMessage().equals("preparing")
+                && lasts(task, PREPARE_TIMEOUT);
+    }
+
+    private boolean loops(Task task, List<Task> place) {
+        long limit = Standing.isJob(service)
+                ? Math.max(LOOP, Math.min(task.getSpec().getRestart().getMaxAttempts() + 1, MAX_JOB_ATTEMPTS))
+                : LOOP;
+        return task.getCrashLoop().getFailures() >= limit
                 || place.stream()
                                 .filter(before -> before != task)
-                                .limit(LOOP)
-                                .filter(Places::endedSoon)
+                                .limit(limit)
+                                .filter(this::endedSoon)
                                 .count()
-                        == LOOP;
+                        == limit;
     }
 
     /** What two tasks were turned down for before they ran, the next one will be as well. */
@@ -165,14 +216,16 @@ final class Places {
                 && last.get(0).getErr().equals(last.get(1).getErr());
     }
 
-    private static boolean endedSoon(Task task) {
+    /** A job's task has failed however long it ran. */
+    private boolean endedSoon(Task task) {
         TaskStatus status = task.getStatus();
-        boolean soon = !status.hasRunningSince()
+        boolean soon = Standing.isJob(service)
+                || !status.hasRunningSince()
                 || since(task).isBefore(Times.instant(status.getRunningSince()).plus(SOON));
         return ended(task) && soon && !status.getDisrupted() && !ConstraintRejection.test(task);
     }
 
-    private static Instant since(Task task) {
+    static Instant since(Task task) {
         TaskStatus status = task.getStatus();
         return Times.instant(status.hasAppliedAt() ? status.getAppliedAt() : status.getTimestamp());
     }

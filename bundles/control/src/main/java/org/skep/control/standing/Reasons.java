@@ -82,8 +82,13 @@ final class Reasons {
             return "starts when the task that it replaces has ended";
         }
         int failures = task.getCrashLoop().getFailures();
-        return (failures < 2 ? "" : "crash loop, " + failures + " tasks failed one after another; ") + "next start at "
-                + time(Times.instant(task.getCrashLoop().getNextTry()));
+        String next = "next start at " + time(Times.instant(task.getCrashLoop().getNextTry()));
+        if (failures < 2) {
+            return next;
+        }
+        return task.getCrashLoop().getRejected()
+                ? "earlier tasks were rejected; " + next + ", or at once with \"service update --force\""
+                : "crash loop, " + failures + " tasks failed one after another; " + next;
     }
 
     private String ended(Task task) {

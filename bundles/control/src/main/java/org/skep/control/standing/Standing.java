@@ -22,12 +22,20 @@ import org.skep.protocol.UpdateStatus;
  *
  * @param places in order; with those that only await their removal or their update
  * @param running how many places have a task that runs
- * @param done how many are as they shall be: running, or completed if it is a job
+ * @param done how many are as they shall be: running, or completed if they run once; only completed if it is a job
  * @param total how many there shall be
  * @param reason what it lacks; empty once it has converged
+ * @param lastFailure the task that paused or rolled back the update; otherwise the newest task that failed or is unhealthy
  */
 public record Standing(
-        Service service, List<Place> places, long running, long done, long total, Phase phase, String reason) {
+        Service service,
+        List<Place> places,
+        long running,
+        long done,
+        long total,
+        Phase phase,
+        String reason,
+        Optional<Task> lastFailure) {
 
     private static final int MOST_NAMED = 3;
 
@@ -41,20 +49,29 @@ public record Standing(
      */
     public static Standing of(
             Service service, Collection<Task> tasks, Function<String, Optional<Node>> nodes, Instant now) {
-        List<Place> places = new Places(service, nodes, now).of(tasks);
+        Places slots = new Places(service, nodes, now);
+        List<Place> places = slots.of(tasks);
         long running = count(places, Place::runs);
-        long done = isJob(service) ? count(places, place -> place.phase() == Phase.CONVERGED) : running;
-        Standing counted =
-                new Standing(service, places, running, done, total(service.getSpec(), places), Phase.CONVERGED, "");
+        long done = count(places, place -> place.phase() == Phase.CONVERGED);
+        long total = total(service.getSpec(), places);
+        Standing counted = new Standing(service, places, running, done, total, Phase.CONVERGED, "", Optional.empty());
         Phase phase = counted.phase(now);
         return new Standing(
                 service,
                 places,
                 running,
                 done,
-                counted.total,
+                total,
                 phase,
-                phase == Phase.CONVERGED ? "" : counted.lack(tasks));
+                phase == Phase.CONVERGED ? "" : counted.lack(tasks),
+                counted.blamedByUpdate(tasks).or(() -> slots.lastFailure(tasks, counted.rolledBackAutomatically())));
+    }
+
+    private Optional<Task> blamedByUpdate(Collection<Task> tasks) {
+        String message = service.getUpdateStatus().getMessage();
+        return paused() || update() == UpdateStatus.UpdateState.ROLLBACK_STARTED
+                ? tasks.stream().filter(task -> message.contains(task.getId())).findFirst()
+                : Optional.empty();
     }
 
     private static long count(List<Place> places, Predicate<Place> wanted) {
@@ -77,6 +94,10 @@ public record Standing(
         return service.getSpec().hasGlobal() || service.getSpec().hasGlobalJob();
     }
 
+    public String name() {
+        return service.getSpec().getAnnotations().getName();
+    }
+
     public boolean job() {
         return isJob(service);
     }
@@ -95,26 +116,66 @@ public record Standing(
         return service.getUpdateStatus().getState();
     }
 
-    private Phase phase(Instant now) {
+    /** As {@link #complete}, but a container that keeps running although it is unhealthy counts too. */
+    public boolean started() {
+        long unhealthy = job() ? 0 : count(places, place -> TaskStatuses.isUnhealthy(place.task()));
+        return complete() || unhealthy > 0 && done + unhealthy == total;
+    }
+
+    /** Whether all tasks have completed and none is running. */
+    public boolean finished() {
+        return complete() && running == 0;
+    }
+
+    /** Whether an update or a rollback is in progress. */
+    public boolean updating() {
+        return update() == UpdateStatus.UpdateState.UPDATING || update() == UpdateStatus.UpdateState.ROLLBACK_STARTED;
+    }
+
+    public boolean paused() {
+        return update() == UpdateStatus.UpdateState.PAUSED || update() == UpdateStatus.UpdateState.ROLLBACK_PAUSED;
+    }
+
+    /** Whether the last update failed and was rolled back. Only a requested rollback keeps a previous specification. */
+    public boolean rolledBackAutomatically() {
         return switch (update()) {
-            case PAUSED, ROLLBACK_PAUSED -> Phase.STUCK;
-            case UPDATING, ROLLBACK_STARTED ->
-                complete() ? Phase.UNDER_WAY : heldBack(now) ? Phase.STUCK : ofPlaces(now);
-            default -> complete() ? Phase.CONVERGED : ofPlaces(now);
+            case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED -> !service.hasPreviousSpec();
+            default -> false;
         };
     }
 
-    /** As a task that waits for other services. */
-    private boolean heldBack(Instant now) {
-        Instant began = Times.instant(service.getUpdateStatus().getStartedAt());
-        return service.getUpdateStatus().getHeldBack() && !now.isBefore(began.plus(Places.PATIENCE));
+    /** Whether the update or a task is held back until a dependency is ready. */
+    public boolean waiting() {
+        return !waitReason().isEmpty();
+    }
+
+    /** Such as {@code waits until db is healthy}; empty unless {@link #waiting}. */
+    public String waitReason() {
+        if (updating() && service.getUpdateStatus().getHeldBack()) {
+            return service.getUpdateStatus().getMessage().replaceFirst("^update ", "");
+        }
+        return places.stream()
+                .filter(place -> place.counts() && TaskStatuses.waitsForDependency(place.task()))
+                .map(place -> place.task().getStatus().getErr())
+                .findFirst()
+                .orElse("");
+    }
+
+    private Phase phase(Instant now) {
+        return switch (update()) {
+            case PAUSED, ROLLBACK_PAUSED -> Phase.STUCK;
+            case UPDATING, ROLLBACK_STARTED -> complete() ? Phase.UNDER_WAY : ofPlaces(now);
+            default -> complete() ? Phase.CONVERGED : ofPlaces(now);
+        };
     }
 
     private Phase ofPlaces(Instant now) {
         boolean nowhere = global()
                 && total == 0
                 && !now.isBefore(Times.instant(service.getMeta().getUpdatedAt()).plus(Places.PATIENCE));
-        return nowhere || count(places, place -> place.phase() == Phase.STUCK) > 0 ? Phase.STUCK : Phase.UNDER_WAY;
+        return nowhere || places.stream().anyMatch(place -> place.phase() == Phase.STUCK)
+                ? Phase.STUCK
+                : Phase.UNDER_WAY;
     }
 
     private String lack(Collection<Task> tasks) {
@@ -145,7 +206,7 @@ public record Standing(
             return "no node may run a task of this service";
         }
         Stream<String> named = places.stream()
-                .filter(place -> place.counts() && place.phase() != Phase.CONVERGED)
+                .filter(place -> place.phase() == Phase.STUCK || place.counts() && place.phase() != Phase.CONVERGED)
                 .sorted(Comparator.comparing(Place::phase).reversed())
                 .limit(MOST_NAMED)
                 .map(Place::toString);

@@ -50,6 +50,24 @@ class ServiceHistoryTest {
     }
 
     @Test
+    void aStoppedServiceKeepsItsNumberOfReplicasBeyondTheHistory() {
+        ServiceSpec.Builder changed = spec("web").toBuilder();
+        changed.getReplicatedBuilder().setReplicas(2);
+        Service web = services.create(changed.build(), ANN);
+        changed.getReplicatedBuilder().setReplicas(0).setResting(true);
+        web = services.update(web.getId(), version(web), changed.build(), ANN);
+        for (int i = 0; i < 21; i++) {
+            web = withImage(web, "nginx:" + i, ANN);
+        }
+        assertThat(web.getReplicasBeforeStop()).isEqualTo(2);
+
+        changed.getReplicatedBuilder().setReplicas(1).setResting(false);
+        assertThat(services.update(web.getId(), version(web), changed.build(), ANN)
+                        .getReplicasBeforeStop())
+                .isZero();
+    }
+
+    @Test
     void anUpdateWithoutADifferenceIsNoRevision() {
         Service web = withImage(services.create(spec("web"), ANN), "nginx:2", ANN);
 

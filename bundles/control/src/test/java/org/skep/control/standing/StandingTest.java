@@ -15,6 +15,7 @@ import org.skep.protocol.NodeSpec.Availability;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.ReplicatedJob;
 import org.skep.protocol.ReplicatedService;
+import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -112,6 +113,56 @@ class StandingTest {
         waiting.getStatusBuilder().setHeldBack(true);
 
         assertThat(after(10, waiting).reason()).isEqualTo("0 of 1 tasks run; web.1: waits until db is healthy");
+        assertThat(after(600, waiting).phase()).isEqualTo(Phase.UNDER_WAY);
+    }
+
+    @Test
+    void aServiceThatRunsOnceHasConvergedWhenItsTaskHasCompleted() {
+        web.getSpecBuilder().getTaskBuilder().getRestartBuilder().setCondition(RestartCondition.NONE);
+        Task.Builder done = task(1, TaskState.COMPLETE);
+        assertThat(after(60, done).phase()).isEqualTo(Phase.CONVERGED);
+
+        node.getStatusBuilder().setState(NodeStatus.State.DOWN);
+        assertThat(after(60, done).phase()).isEqualTo(Phase.CONVERGED);
+        Task.Builder lost = task(1, TaskState.RUNNING).setDesiredState(TaskState.SHUTDOWN);
+        assertThat(after(60, lost).phase()).as("a lost task is not replaced").isEqualTo(Phase.STUCK);
+    }
+
+    @Test
+    void aSlowPullIsProgressButALastingObstacleIsNot() {
+        Task.Builder task = task(1, TaskState.PREPARING);
+        task.getStatusBuilder().setMessage("preparing");
+        assertThat(after(3600, task).phase()).isEqualTo(Phase.UNDER_WAY);
+
+        task.getStatusBuilder().setMessage("the engine does not answer");
+        assertThat(after(59, task).phase()).isEqualTo(Phase.UNDER_WAY);
+        assertThat(after(60, task).phase()).isEqualTo(Phase.STUCK);
+    }
+
+    @Test
+    void aJobIsStuckAfterThreeFailuresOrWhenItsAttemptsAreUsedUp() {
+        web.getSpecBuilder().setReplicatedJob(ReplicatedJob.newBuilder().setTotalCompletions(1));
+        Task.Builder[] tasks = {
+            task(0, TaskState.FAILED), task(0, TaskState.FAILED), task(0, TaskState.FAILED), task(0, TaskState.READY)
+        };
+        for (int i = 0; i < 3; i++) {
+            tasks[i].getStatusBuilder().setRunningSince(Times.timestamp(NOW.minusSeconds(600)));
+        }
+        assertThat(after(0, tasks).phase()).isEqualTo(Phase.STUCK);
+
+        web.getSpecBuilder().getTaskBuilder().getRestartBuilder().setMaxAttempts(3);
+        tasks[3].setSpec(web.getSpec().getTask());
+        assertThat(after(0, tasks).phase()).isEqualTo(Phase.UNDER_WAY);
+    }
+
+    @Test
+    void rejectedTasksAreNotCalledACrashLoop() {
+        Task.Builder next = task(1, TaskState.READY).setDesiredState(TaskState.READY);
+        next.getCrashLoopBuilder().setFailures(5).setRejected(true);
+
+        assertThat(after(0, next).reason())
+                .contains("earlier tasks were rejected", "service update --force")
+                .doesNotContain("crash loop");
     }
 
     @Test
@@ -193,7 +244,7 @@ class StandingTest {
     }
 
     @Test
-    void anUpdateThatWaitsLongForOthersIsStuck() {
+    void anUpdateThatWaitsForADependencyIsNotStuck() {
         web.getSpecBuilder().getTaskBuilder().setForceUpdate(1);
         Task.Builder old = task(1, TaskState.RUNNING);
         web.setSpecVersion(Version.newBuilder().setIndex(9))
@@ -206,8 +257,8 @@ class StandingTest {
                 .setHeldBack(true)
                 .setMessage("update waits until db is healthy"));
 
-        assertThat(after(9, old).phase()).isEqualTo(Phase.UNDER_WAY);
-        assertThat(after(10, old).phase()).isEqualTo(Phase.STUCK);
+        assertThat(after(600, old).phase()).isEqualTo(Phase.UNDER_WAY);
+        assertThat(after(600, old).waitReason()).isEqualTo("waits until db is healthy");
         assertThat(after(10, old).reason()).isEqualTo("update waits until db is healthy");
     }
 

@@ -89,6 +89,13 @@ final class DockerAttachment extends ProgramInContainer {
         engine.client().resizeContainerCmd(container).withSize(rows, columns).exec();
     }
 
+    /** Ends the attachment because the program could not be started. */
+    void abort(String problem) {
+        fail(problem);
+        thread.interrupt();
+        connection.close();
+    }
+
     /** The program runs on. */
     @Override
     public void close() {

@@ -67,6 +67,8 @@ final class DockerTask implements TaskController {
     private final Set<DockerExec> execs = ConcurrentHashMap.newKeySet();
     private final Set<DockerAttachment> attachments = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> company = new CompletableFuture<>();
+    /** A container that never starts has no exit, so attached clients need this to stop waiting. */
+    private final CompletableFuture<String> startFailure = new CompletableFuture<>();
     /** Whether the container is that of an earlier task, and this one has not started it yet. */
     private boolean inherited;
 
@@ -272,16 +274,27 @@ final class DockerTask implements TaskController {
         }
         // One that ended before the engine's answer came must not run again.
         if (!life.isStarted() && !life.hasEnded()) {
+            launch();
+        }
+        life.begun();
+        attachments.forEach(DockerAttachment::applySize);
+        life.awaitWell();
+    }
+
+    private void launch() throws InterruptedException {
+        try {
             awaitCompany();
             if (inherited) {
                 runInherited(life.container());
             } else {
                 run(life.container());
             }
+        } catch (SkepException e) {
+            if (!e.code().equals(RuntimeDriver.UNAVAILABLE)) {
+                startFailure.complete(e.getMessage());
+            }
+            throw e;
         }
-        life.begun();
-        attachments.forEach(DockerAttachment::applySize);
-        life.awaitWell();
     }
 
     /** Who wants to see all that the program says has to be there before it starts. */
@@ -444,6 +457,7 @@ final class DockerTask implements TaskController {
                 attachments::remove);
         attachments.add(attachment);
         attachment.begin();
+        startFailure.thenAccept(attachment::abort);
         return attachment;
     }
 

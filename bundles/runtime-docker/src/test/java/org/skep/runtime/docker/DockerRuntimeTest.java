@@ -32,6 +32,8 @@ import org.skep.api.SkepException;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.ContainerConfig;
 import org.skep.api.runtime.ContainerLabels;
+import org.skep.api.runtime.ExecOptions;
+import org.skep.api.runtime.ExecSink;
 import org.skep.api.runtime.HealthCheck;
 import org.skep.api.runtime.LogOptions;
 import org.skep.api.runtime.LogSink;
@@ -464,6 +466,42 @@ class DockerRuntimeTest {
         assertThat(task.exited().toCompletableFuture()).isNotDone();
         client.killContainerCmd(task.status().runtimeId()).withSignal("HUP").exec();
         assertThat(exit(task)).isEqualTo(new TaskExit(0, "unhealthy container: the well is dry"));
+    }
+
+    @Test
+    void hasExitedWhenStartReturnsWithoutASuccessfulHealthCheck() throws Exception {
+        HealthCheck late = new HealthCheck(List.of("CMD", "true"), LIMIT, LIMIT, 1, Duration.ZERO, Duration.ZERO);
+        TaskController task = run(TaskBuilder.of(
+                TaskBuilder.shell("sleep 0.5; exit 1").container().healthCheck(Optional.of(late))));
+        assertThat(task.exited().toCompletableFuture()).isCompletedWithValue(new TaskExit(1, ""));
+    }
+
+    @Test
+    void endsAnAttachmentWhenTheProgramCannotStart() throws Exception {
+        TaskController task = track(runtime.controller(TaskBuilder.of(ContainerConfig.of("busybox:latest")
+                        .args(List.of("nosuchcmd"))
+                        .labels(Map.of(ContainerLabels.ATTENDED, "")))
+                .on(NODE)));
+        task.prepare();
+        CompletableFuture<String> result = new CompletableFuture<>();
+        task.attach(new ExecOptions(List.of(), List.of(), "", "", false, false), new ExecSink() {
+            @Override
+            public void output(LogSink.Stream stream, byte[] data) {}
+
+            @Override
+            public void ended(int exitCode) {
+                result.complete("exit code " + exitCode);
+            }
+
+            @Override
+            public void failed(String problem) {
+                result.complete(problem);
+            }
+        });
+
+        assertThatThrownBy(task::start).isInstanceOf(SkepException.class);
+
+        assertThat(result.get(60, TimeUnit.SECONDS)).contains("nosuchcmd", "not found");
     }
 
     @Test

@@ -4,11 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.control.Logs;
-import org.skep.protocol.RestartPolicy.RestartCondition;
+import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -69,30 +70,26 @@ record Attached(ProjectServices known, Session session, boolean prefixes) {
             List<Task> tasks = known.control().tasks().ofService(service.getId());
             tasks.stream().filter(task -> hasExited(task, since)).forEach(task -> {
                 if (prefixes && told.add(task.getId())) {
-                    session.err()
-                            .println(known.name(task) + "-" + task.getSlot() + " exited with code "
-                                    + task.getStatus().getContainer().getExitCode());
+                    session.err().println(known.name(task) + "-" + task.getSlot() + " " + result(task));
                     session.err().flush();
                 }
             });
-            ended += tasks.stream().noneMatch(Switch::isLive) && !comesAgain(service, tasks) ? 1 : 0;
+            ended += TaskStatuses.allEnded(service, tasks) ? 1 : 0;
         }
         return ended == services.size() || one && ended > 0;
     }
 
     private static boolean hasExited(Task task, Instant since) {
-        TaskState state = task.getStatus().getState();
-        return (state == TaskState.COMPLETE || state == TaskState.FAILED)
+        return (task.getStatus().getState() == TaskState.COMPLETE || TaskStatuses.hasFailed(task))
                 && !Times.instant(task.getStatus().getTimestamp()).isBefore(since);
     }
 
-    /** Between the end of a task and its successor there is a moment without any. */
-    private static boolean comesAgain(Service service, List<Task> tasks) {
-        RestartCondition condition = service.getSpec().getTask().getRestart().getCondition();
-        return switch (condition) {
-            case ANY -> service.getSpec().getReplicated().getReplicas() > 0;
-            case ON_FAILURE -> tasks.stream().noneMatch(task -> task.getStatus().getState() == TaskState.COMPLETE);
-            default -> tasks.isEmpty() && service.getSpec().getReplicated().getReplicas() > 0;
-        };
+    /** Such as {@code exited with code 3}. */
+    static String result(Task task) {
+        OptionalInt code = TaskStatuses.exitCode(task);
+        if (code.isPresent()) {
+            return "exited with code " + code.getAsInt();
+        }
+        return TaskStatuses.hasFailed(task) ? "failed: " + task.getStatus().getErr() : "was stopped before it exited";
     }
 }

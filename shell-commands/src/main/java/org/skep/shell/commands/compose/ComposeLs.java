@@ -20,6 +20,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.ContainerLabels;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
+import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import picocli.CommandLine.Command;
@@ -76,7 +77,7 @@ public final class ComposeLs implements ShellCommand {
     private static Row row(String name, List<Task> tasks) {
         Map<String, Long> states = tasks.stream()
                 .collect(Collectors.groupingBy(
-                        task -> Switch.isLive(task) ? "running" : "exited", TreeMap::new, Collectors.counting()));
+                        task -> TaskStatuses.isLive(task) ? "running" : "exited", TreeMap::new, Collectors.counting()));
         String status = states.entrySet().stream()
                 .map(state -> state.getKey() + "(" + state.getValue() + ")")
                 .collect(Collectors.joining(", "));

@@ -13,6 +13,7 @@ import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.Protocol;
 import org.skep.protocol.Service;
@@ -55,7 +56,7 @@ public final class ComposePort implements ShellCommand {
         ProjectServices known = new ProjectServices(control, project.name(session));
         Service found = known.named(List.of(service)).get(0);
         return control.tasks().ofService(found.getId()).stream()
-                .filter(task -> Switch.isLive(task) && task.getSlot() == index)
+                .filter(task -> TaskStatuses.isLive(task) && task.getSlot() == index)
                 .flatMap(task -> task.getStatus().getPortStatus().getPortsList().stream())
                 .filter(published -> published.getTargetPort() == port && published.getProtocol() == protocol)
                 .findFirst()

@@ -19,6 +19,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.control.Control;
+import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Task;
 import org.skep.shell.commands.listing.Ages;
@@ -135,7 +136,7 @@ public final class ComposePs implements ShellCommand {
         List<String> asked = new ArrayList<>(filters);
         statuses.forEach(status -> asked.add("status=" + status));
         if (asked.isEmpty()) {
-            return task -> all || Switch.isLive(task);
+            return task -> all || TaskStatuses.isLive(task);
         }
         return new FilterOption(asked, command)
                 .by(new FilterKeys<Task>().oneOf("status", ContainerStates.ALL, (task, status) -> states.state(task)

@@ -1,13 +1,13 @@
 package org.skep.shell.commands.compose;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -28,15 +28,22 @@ import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
+import org.skep.control.standing.DeploymentStatus;
+import org.skep.control.standing.Goal;
+import org.skep.control.standing.Place;
+import org.skep.control.standing.ServiceStatus;
+import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.HealthConfig;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
-import org.skep.protocol.TaskState;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.value.ShellWords;
+import org.skep.shell.commands.progress.FailureReport;
+import org.skep.shell.commands.progress.StackConvergence;
+import org.skep.shell.commands.progress.StatusPoller;
 import org.skep.shell.commands.service.Asking;
 import org.skep.shell.commands.stack.ProjectProblems;
 import org.skep.shell.commands.stack.StackSpecs;
@@ -56,8 +63,6 @@ import picocli.CommandLine.Parameters;
 @OptionsFirst
 @Command(name = "run", description = "Run a one-off command as a service would, and show what it writes")
 public final class ComposeRun implements ShellCommand {
-
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
     /** Nobody is to end it because it does not answer as the service does. */
     private static final HealthConfig UNCHECKED =
@@ -160,16 +165,25 @@ public final class ComposeRun implements ShellCommand {
         Map<String, Service> others = new LinkedHashMap<>(wanted.services());
         ServiceSpec once = once(others.remove(service).spec(), wanted, session);
         StackSpec rest = besides(once, wanted.withServices(others));
-        rollout.start(read.name(), rollout.deploy(read.name(), rest, false), false, Instant.MAX);
+        new StackConvergence(control, clock, session, Rollout.UNTIL_RUNNING)
+                .await(read.name(), rollout.start(rollout.deploy(read.name(), rest, false), false), false);
         new ProjectServices(control, read.name()).removeEnded();
         String id = control.services().create(once, Asking.by(session)).getId();
         if (detach) {
+            try {
+                awaitTask(id, Goal.TASK_STARTED, session);
+            } catch (SkepException e) {
+                // Otherwise the command could still run later, after its failure was reported.
+                control.services().remove(id);
+                throw e;
+            }
             return Outcome.text(once.getAnnotations().getName());
         }
         try {
             return new TaskCommand(control, session)
                     .run(ExecStart.newBuilder()
-                            .setTaskId(awaitProgram(id, session).getId())
+                            .setTaskId(
+                                    awaitTask(id, Goal.TASK_STARTING, session).getId())
                             .setAttach(true)
                             .addAllCommand(command)
                             .setInput(terminal(session) || session.screen().isEmpty())
@@ -194,29 +208,32 @@ public final class ComposeRun implements ShellCommand {
         return !plain && session.screen().isPresent();
     }
 
-    /** Its program waits for those who want to see it. Says what it waits for itself. */
-    private Task awaitProgram(String serviceId, Session session) throws InterruptedException {
-        String told = "";
-        while (true) {
-            for (Task task : control.tasks().ofService(serviceId)) {
-                int state = task.getStatus().getState().getNumber();
-                if (state > TaskState.RUNNING_VALUE) {
-                    String error = task.getStatus().getErr();
-                    String why = error.isEmpty() ? "the task ended before its program could be reached" : error;
-                    throw SkepException.state("TASK_REJECTED", why, "");
-                }
-                if (state >= TaskState.STARTING_VALUE) {
-                    return task;
-                }
-                String waits = task.getStatus().getErr();
-                if (!waits.isEmpty() && !waits.equals(told)) {
-                    session.err().println("waiting: " + waits);
-                    session.err().flush();
-                    told = waits;
-                }
-            }
-            Thread.sleep(LOOK_AGAIN.toMillis());
+    /** Prints what the task waits for, and fails if the task cannot start. */
+    private Task awaitTask(String serviceId, Goal goal, Session session) throws InterruptedException {
+        Set<String> printed = new HashSet<>();
+        DeploymentStatus status = new StatusPoller(control, clock)
+                .await(Map.of(serviceId, goal), Rollout.UNTIL_RUNNING, current -> {
+                    for (Place place : current.services().get(0).standing().places()) {
+                        String obstacle = place.task().getStatus().getErr();
+                        if (TaskStatuses.isLive(place.task()) && !obstacle.isEmpty() && printed.add(obstacle)) {
+                            session.err().println("waiting: " + obstacle);
+                            session.err().flush();
+                        }
+                    }
+                });
+        ServiceStatus oneOff = status.services().get(0);
+        if (!status.succeeded()) {
+            new FailureReport(control, session).print(status);
+            throw SkepException.state(
+                    "TASK_REJECTED", "the command cannot start: " + FailureReport.summary(status, oneOff.name()), "");
         }
+        Task task = oneOff.standing().places().get(0).task();
+        if (TaskStatuses.isLive(task) || detach && TaskStatuses.exitCode(task).isPresent()) {
+            return task;
+        }
+        String error = task.getStatus().getErr();
+        throw SkepException.state(
+                "TASK_REJECTED", error.isEmpty() ? "the task ended before its program could be reached" : error, "");
     }
 
     private ServiceSpec once(ServiceSpec like, Project wanted, Session session) {

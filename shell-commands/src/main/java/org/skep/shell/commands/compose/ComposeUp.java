@@ -2,11 +2,11 @@ package org.skep.shell.commands.compose;
 
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
@@ -21,15 +21,23 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.runtime.NodeContainers;
 import org.skep.api.runtime.NodeImages;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.control.Control;
+import org.skep.control.standing.DeploymentStatus;
+import org.skep.control.standing.DeploymentTracker;
+import org.skep.control.standing.Goal;
+import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.Times;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.shell.commands.field.Replication;
+import org.skep.shell.commands.progress.FailureReport;
+import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.service.Scale;
 import org.skep.shell.commands.stack.ProjectProblems;
 import org.skep.shell.commands.stack.StackChanges;
@@ -50,14 +58,17 @@ public final class ComposeUp implements ShellCommand {
     private ProjectFlags project = new ProjectFlags();
 
     @Option(
-            names = {"-d", "--detach", "--wait"},
+            names = {"-d", "--detach"},
             description = "Return once they run, and leave them running")
     private boolean detach;
+
+    @Option(names = "--wait", description = "As --detach, but fail if a container is unhealthy")
+    private boolean healthy;
 
     @Option(
             names = "--wait-timeout",
             paramLabel = "SECONDS",
-            description = "With --detach: fail if they do not run by then, and leave them as they are")
+            description = "With --detach or --wait: fail if they do not run by then, and leave them as they are")
     private int patience;
 
     @Option(names = "--build", description = "Build images even if they are there")
@@ -118,18 +129,21 @@ public final class ComposeUp implements ShellCommand {
 
     private final Control control;
     private final List<NodeImages> engines;
+    private final List<NodeContainers> containers;
     private final InstantSource clock;
 
     @Activate
     public ComposeUp(
             @Reference Control control,
-            @Reference(policyOption = ReferencePolicyOption.GREEDY) List<NodeImages> engines) {
-        this(control, engines, InstantSource.system());
+            @Reference(policyOption = ReferencePolicyOption.GREEDY) List<NodeImages> engines,
+            @Reference(policyOption = ReferencePolicyOption.GREEDY) List<NodeContainers> containers) {
+        this(control, engines, containers, InstantSource.system());
     }
 
-    ComposeUp(Control control, List<NodeImages> engines, InstantSource clock) {
+    ComposeUp(Control control, List<NodeImages> engines, List<NodeContainers> containers, InstantSource clock) {
         this.control = control;
         this.engines = engines;
+        this.containers = containers;
         this.clock = clock;
     }
 
@@ -159,11 +173,34 @@ public final class ComposeUp implements ShellCommand {
                 unbuilt ? unbuilt(chosen) : chosen, Optional.ofNullable(build ? ProjectImages.Policy.BUILD : pull));
         Instant begin = clock.instant();
         List<StackChange> changes = rollout.deploy(read.name(), spec(wanted), prune);
-        if (!detach) {
+        if (!detach && !healthy) {
             return attach(read.name(), changes, begin, rollout);
         }
-        rollout.start(read.name(), changes, anew, patience > 0 ? clock.instant().plusSeconds(patience) : Instant.MAX);
+        Instant deadline = patience > 0 ? clock.instant().plusSeconds(patience) : Instant.MAX;
+        Map<String, Goal> goals = rollout.start(changes, anew);
+        new StackConvergence(control, clock, session, new DeploymentTracker.Options(healthy, deadline))
+                .await(read.name(), goals, false);
+        if (healthy) {
+            requireHealthy(new ProjectServices(control, read.name()), goals.keySet());
+        }
         return Outcome.done();
+    }
+
+    /** Only the engine knows of a container that became unhealthy after it had passed its health check. */
+    private void requireHealthy(ProjectServices known, Set<String> ids) throws InterruptedException {
+        Set<String> unhealthy =
+                containers.isEmpty() ? Set.of() : containers.get(0).unhealthy();
+        List<String> names = ids.stream()
+                .flatMap(id -> control.tasks().ofService(id).stream())
+                .filter(task -> TaskStatuses.isLive(task) && unhealthy.contains(LocalContainers.id(task)))
+                .map(known::container)
+                .toList();
+        if (!names.isEmpty()) {
+            throw SkepException.state(
+                    "NOT_CONVERGED",
+                    "stack " + known.project() + " did not converge: unhealthy: " + String.join(", ", names),
+                    "see \"compose logs\"");
+        }
     }
 
     private Project scaled(Project chosen) {
@@ -201,16 +238,18 @@ public final class ComposeUp implements ShellCommand {
                 .map(StackChange::getId)
                 .collect(Collectors.toSet());
         boolean first = abort || !deciding.isEmpty();
-        Outcome outcome = Outcome.done();
         try {
-            try {
-                rollout.start(name, changes, anew, Instant.MAX);
-            } catch (SkepException e) {
-                // What the others write may say why.
-                outcome = new Outcome.Several(List.of(), List.of(e));
+            DeploymentStatus started = new StackConvergence(control, clock, session, Rollout.UNTIL_RUNNING)
+                    .follow(rollout.start(changes, anew), false);
+            Outcome status;
+            if (started.onlyProgramsFailed()) {
+                new Attached(known, session, !bare).follow(ids, begin, first);
+                status = deciding.isEmpty() ? statusOfAll(known, ids) : statusOfDeciding(known);
+            } else {
+                // A container that cannot start never exits, so there is no end to wait for.
+                new FailureReport(control, session).print(started);
+                status = Outcome.exit(1, StackConvergence.notConverged(name, started));
             }
-            new Attached(known, session, !bare).follow(ids, begin, first);
-            Outcome status = deciding.isEmpty() ? outcome : status(known);
             if (first) {
                 stop(known, ids, session);
             }
@@ -231,12 +270,34 @@ public final class ComposeUp implements ShellCommand {
                 .toList());
     }
 
-    /** Of the deciding service; a failure if it has not ended by itself. */
-    private Outcome status(ProjectServices known) {
-        return control.tasks().ofService(known.named(List.of(deciding)).get(0).getId()).stream()
-                .filter(task -> !Switch.isLive(task))
-                .max(Comparator.comparing(task -> Times.instant(task.getMeta().getCreatedAt())))
-                .map(task -> Outcome.exit(task.getStatus().getContainer().getExitCode()))
-                .orElseGet(Outcome::failed);
+    /** A failure if any container failed. Containers that are still running are stopped on purpose. */
+    private Outcome statusOfAll(ProjectServices known, Set<String> ids) {
+        return known.all().stream()
+                .filter(service -> ids.contains(service.getId()))
+                .flatMap(service -> known.newest(service).stream())
+                .filter(TaskStatuses::hasFailed)
+                .findFirst()
+                .map(task -> abort ? exit(known, task) : Outcome.exit(1, failure(known, task)))
+                .orElseGet(Outcome::done);
+    }
+
+    /** Status 0 only if every container of the deciding service exited with 0. */
+    private Outcome statusOfDeciding(ProjectServices known) {
+        List<Task> tasks = known.newest(known.named(List.of(deciding)).get(0));
+        return tasks.stream()
+                .filter(task -> task.getStatus().getState() != TaskState.COMPLETE)
+                .findFirst()
+                .map(task -> exit(known, task))
+                .orElseGet(() -> tasks.isEmpty() ? Outcome.failed() : Outcome.exit(0));
+    }
+
+    private static Outcome exit(ProjectServices known, Task task) {
+        OptionalInt code = TaskStatuses.exitCode(task);
+        return code.isPresent() ? Outcome.exit(code.getAsInt()) : Outcome.exit(1, failure(known, task));
+    }
+
+    private static SkepException failure(ProjectServices known, Task task) {
+        return SkepException.state(
+                "TASK_FAILED", "container " + known.container(task) + " " + Attached.result(task), "");
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.NodeContainers;
+import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
@@ -42,7 +43,7 @@ record ContainerStates(Set<String> paused, Set<String> checked, Set<String> unhe
 
     /** One of {@link #ALL}. */
     String state(Task task) {
-        if (!Switch.isLive(task)) {
+        if (!TaskStatuses.isLive(task)) {
             return "exited";
         }
         return isPaused(task) ? "paused" : isUp(task) ? "running" : "created";
@@ -66,13 +67,12 @@ record ContainerStates(Set<String> paused, Set<String> checked, Set<String> unhe
         if (isUp(task)) {
             return "Up " + Ages.words(since) + (isPaused(task) ? " (Paused)" : remark(health(task)));
         }
-        return switch (status.getState()) {
-            case COMPLETE, FAILED, SHUTDOWN ->
-                "Exited (" + status.getContainer().getExitCode() + ") " + Ages.words(since) + " ago";
-            default ->
-                Texts.capital(status.getState().name())
-                        + (status.getErr().isEmpty() ? "" : ": " + Texts.cut(status.getErr(), ERROR_WIDTH));
-        };
+        if (status.getState() == TaskState.SHUTDOWN
+                || TaskStatuses.exitCode(task).isPresent()) {
+            return "Exited (" + status.getContainer().getExitCode() + ") " + Ages.words(since) + " ago";
+        }
+        return Texts.capital(status.getState().name())
+                + (status.getErr().isEmpty() ? "" : ": " + Texts.cut(status.getErr(), ERROR_WIDTH));
     }
 
     private static String remark(String health) {

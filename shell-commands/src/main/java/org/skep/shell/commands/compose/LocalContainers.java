@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.NodeContainers;
+import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 
@@ -24,7 +25,7 @@ record LocalContainers(ProjectServices known, List<NodeContainers> engines) {
         String here = known.control().nodes().get("self").getId();
         List<Task> tasks = services.stream()
                 .flatMap(service -> known.control().tasks().ofService(service.getId()).stream())
-                .filter(task -> Switch.isLive(task) && !id(task).isEmpty())
+                .filter(task -> TaskStatuses.isLive(task) && !id(task).isEmpty())
                 .sorted(Comparator.comparing((Task task) -> known.name(task)).thenComparing(Task::getSlot))
                 .toList();
         tasks.stream()

@@ -11,6 +11,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
+import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.Times;
@@ -64,7 +65,7 @@ record ProjectServices(Control control, String project) {
         for (Service service : all()) {
             if (service.getSpec().getAnnotations().containsLabels(REMOVED_LABEL)) {
                 List<Task> tasks = control.tasks().ofService(service.getId());
-                if (!tasks.isEmpty() && tasks.stream().noneMatch(Switch::isLive)) {
+                if (!tasks.isEmpty() && tasks.stream().noneMatch(TaskStatuses::isLive)) {
                     removeOnce(service);
                 }
             }

@@ -3,6 +3,7 @@ package org.skep.shell.commands.compose;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -13,6 +14,8 @@ import org.skep.api.runtime.NodeImages;
 import org.skep.compose.Declared;
 import org.skep.compose.Project;
 import org.skep.control.Control;
+import org.skep.control.standing.DeploymentTracker;
+import org.skep.control.standing.Goal;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -26,6 +29,9 @@ import org.skep.shell.commands.stack.StackChanges;
 
 /** Brings a project to this node. */
 record Rollout(Control control, List<NodeImages> engines, InstantSource clock, Session session) {
+
+    /** As in Docker Compose, a container that runs is enough, whether or not it is healthy. */
+    static final DeploymentTracker.Options UNTIL_RUNNING = new DeploymentTracker.Options(false, Instant.MAX);
 
     /**
      * The services as they are to run here.
@@ -89,12 +95,12 @@ record Rollout(Control control, List<NodeImages> engines, InstantSource clock, S
     }
 
     /**
-     * Waits until all run. Whatever has ended by itself runs again, as after a restart of the host.
+     * Starts the services that are stopped or have ended, as after a restart of the host.
      *
      * @param anew whether also what has not changed is replaced
-     * @param end of the waiting
+     * @return the goals to wait for
      */
-    void start(String name, List<StackChange> changes, boolean anew, Instant end) throws InterruptedException {
+    Map<String, Goal> start(List<StackChange> changes, boolean anew) {
         Switch power = new Switch(control, clock, session);
         for (StackChange change : changes) {
             if (isService(change) && change.getAction() != Action.CREATE && !change.getRestarts()) {
@@ -107,7 +113,7 @@ record Rollout(Control control, List<NodeImages> engines, InstantSource clock, S
             }
         }
         follow(changes, power);
-        new StackConvergence(control.changes(), clock, session, end).await(name, changes, false);
+        return StackConvergence.goals(changes);
     }
 
     /** Some services are to restart when the containers of others are replaced. */

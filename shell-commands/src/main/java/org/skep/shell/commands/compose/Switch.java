@@ -3,15 +3,16 @@ package org.skep.shell.commands.compose;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
+import org.skep.control.standing.Goal;
+import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.Task;
-import org.skep.protocol.TaskState;
-import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.Attempts;
 import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.service.Asking;
@@ -58,17 +59,11 @@ record Switch(Control control, InstantSource clock, Session session) {
         }
     }
 
-    /** Until all of these run, or have done their work. What has not changed need not stay so for a while. */
+    /** Waits until all of these services run or have completed. As with {@code compose up -d}, they need not be healthy. */
     void awaitStart(String project, List<Service> services) throws InterruptedException {
-        List<StackChange> changes = services.stream()
-                .map(service -> StackChange.newBuilder()
-                        .setAction(StackChange.Action.NONE)
-                        .setNoun("service")
-                        .setName(service.getSpec().getAnnotations().getName())
-                        .setId(service.getId())
-                        .build())
-                .toList();
-        new StackConvergence(control.changes(), clock, session).await(project, changes, false);
+        Map<String, Goal> goals = new LinkedHashMap<>();
+        services.forEach(service -> goals.put(service.getId(), Goal.RUNNING));
+        new StackConvergence(control, clock, session, Rollout.UNTIL_RUNNING).await(project, goals, false);
     }
 
     private Service change(Service service, Function<Service, ServiceSpec> wanted) {
@@ -98,8 +93,11 @@ record Switch(Control control, InstantSource clock, Session session) {
                 present.getSpec().getTask().getForceUpdate() + 1);
     }
 
-    /** It may have changed since it was turned off. */
+    /** A service that an older version stopped has the number only in its history. */
     private long replicasBefore(Service present) {
+        if (present.getReplicasBeforeStop() > 0) {
+            return present.getReplicasBeforeStop();
+        }
         return control.services().history(present.getId()).stream()
                 .map(revision -> revision.getSpec().getReplicated().getReplicas())
                 .filter(replicas -> replicas > 0)
@@ -120,10 +118,6 @@ record Switch(Control control, InstantSource clock, Session session) {
     }
 
     boolean isLive(Service service) {
-        return control.tasks().ofService(service.getId()).stream().anyMatch(Switch::isLive);
-    }
-
-    static boolean isLive(Task task) {
-        return task.getStatus().getState().getNumber() <= TaskState.RUNNING_VALUE;
+        return control.tasks().ofService(service.getId()).stream().anyMatch(TaskStatuses::isLive);
     }
 }

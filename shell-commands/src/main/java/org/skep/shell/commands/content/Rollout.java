@@ -8,6 +8,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
+import org.skep.control.standing.Goal;
 import org.skep.protocol.Service;
 import org.skep.protocol.control.ContentUpdate;
 import org.skep.shell.commands.Attempts;
@@ -44,9 +45,9 @@ public final class Rollout {
                         .println("updating service "
                                 + service.getSpec().getAnnotations().getName());
                 session.out().flush();
-                if (!waiting.detach()) {
-                    new Convergence(control.changes(), clock, session)
-                            .await(service, Convergence.Kind.CHANGE, waiting.quiet());
+                // A job gets the new version with its next run, so there is nothing to wait for.
+                if (!waiting.detach() && !service.hasJobStatus()) {
+                    new Convergence(control, clock, session).await(service, Goal.CHANGED, waiting.quiet());
                 }
             } catch (SkepException e) {
                 failures.add(e);

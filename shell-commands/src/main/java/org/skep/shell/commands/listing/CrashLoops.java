@@ -23,8 +23,8 @@ public final class CrashLoops {
             return Optional.empty();
         }
         Duration left = Duration.between(now, Times.instant(task.getCrashLoop().getNextTry()));
-        return Optional.of(
-                "crash loop, next try " + (left.isNegative() || left.isZero() ? "now" : "in " + words(left)));
+        String cause = task.getCrashLoop().getRejected() ? "rejected before" : "crash loop";
+        return Optional.of(cause + ", next try " + (left.isNegative() || left.isZero() ? "now" : "in " + words(left)));
     }
 
     private static String words(Duration left) {

@@ -1,7 +1,6 @@
 package org.skep.shell.commands.progress;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -11,21 +10,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.skep.control.standing.Place;
+import org.skep.control.standing.ServiceStatus;
 import org.skep.control.standing.Standing;
-import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.Times;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.shell.commands.listing.Texts;
 
-/** Shows where a service stands as docker does, and watches it for a while once it is there. Knows no clock and no terminal. */
+/** Shows where a service stands as docker does. Knows no clock and no terminal. */
 final class ServiceProgress {
 
     /** Beyond this only the count is shown. */
     private static final int MOST_BARS = 20;
 
-    private static final Duration DEFAULT_MONITOR = Duration.ofSeconds(5);
     private static final int BAR_WIDTH = 50;
     private static final int ERROR_WIDTH = 100;
 
@@ -44,46 +41,24 @@ final class ServiceProgress {
             Stream.concat(STATES.stream(), Stream.of(TaskState.COMPLETE)).toList();
 
     private final Map<String, Integer> rows = new HashMap<>();
-    private Instant convergedAt;
-    private boolean failedVerification;
 
-    /**
-     * What is to be shown.
-     *
-     * @param finished the service has converged and stayed so
-     * @param recheck when to look again even if nothing changes
-     */
-    record View(List<Line> lines, boolean finished, Duration recheck) {}
-
-    /** @param stays whether the swarm will leave it at that */
-    View show(Standing standing, boolean stays, Instant now) {
+    List<Line> lines(ServiceStatus status) {
+        Standing standing = status.standing();
         List<Line> lines = new ArrayList<>(overall(standing));
         if (standing.total() <= MOST_BARS) {
             lines.addAll(bars(standing));
         }
-        if (standing.complete() && stays) {
-            return converged(standing, lines, now);
-        }
-        if (convergedAt != null || failedVerification) {
-            convergedAt = null;
-            failedVerification = true;
+        if (status.state() == ServiceStatus.State.SUCCEEDED) {
+            lines.add(
+                    standing.job()
+                            ? new Line("job complete", "job complete", "job complete")
+                            : Line.of("verify", "Service " + standing.service().getId() + " converged"));
+        } else if (status.state() == ServiceStatus.State.VERIFYING) {
+            lines.add(stable(status));
+        } else if (status.restarted()) {
             lines.add(Line.of("verify", "Detected task failure"));
         }
-        return new View(lines, false, Duration.ofSeconds(1));
-    }
-
-    /** What has completed cannot fail any more; what runs is watched for a while. */
-    private View converged(Standing standing, List<Line> lines, Instant now) {
-        if (standing.job()) {
-            lines.add(new Line("job complete", "job complete", "job complete"));
-            return new View(lines, true, Duration.ofSeconds(1));
-        }
-        Service service = standing.service();
-        convergedAt = convergedAt == null ? now : convergedAt;
-        Duration left = monitor(service).minus(Duration.between(convergedAt, now));
-        boolean finished = left.isZero() || left.isNegative();
-        lines.add(finished ? Line.of("verify", "Service " + service.getId() + " converged") : stable(service, left));
-        return new View(lines, finished, nextSecond(left));
+        return lines;
     }
 
     private static List<Line> overall(Standing standing) {
@@ -108,20 +83,16 @@ final class ServiceProgress {
                 : Math.min(left, standing.service().getSpec().getReplicatedJob().getMaxConcurrent());
     }
 
-    private static Line stable(Service service, Duration left) {
+    private static Line stable(ServiceStatus status) {
         String pattern = "verify: Waiting %d seconds to verify that tasks are stable...";
         return new Line(
                 "verify",
-                String.format(Locale.ROOT, pattern, seconds(left)),
-                String.format(Locale.ROOT, pattern, seconds(monitor(service))));
+                String.format(Locale.ROOT, pattern, seconds(status.monitorLeft())),
+                String.format(Locale.ROOT, pattern, seconds(status.monitor())));
     }
 
     private static long seconds(Duration duration) {
         return (duration.toMillis() + 999) / 1000;
-    }
-
-    private static Duration nextSecond(Duration left) {
-        return Duration.ofMillis(Math.max(1, (left.toMillis() - 1) % 1000 + 1));
     }
 
     /** A row that no task has taken yet is blank on a terminal, and not worth a line elsewhere. */
@@ -148,13 +119,8 @@ final class ServiceProgress {
             return Line.of(id, Texts.cut(error, ERROR_WIDTH));
         }
         String word = state.name().toLowerCase(Locale.ROOT);
-        int done = (states.indexOf(state) + 1) * BAR_WIDTH / states.size();
+        int done = state == TaskState.COMPLETE ? BAR_WIDTH : (states.indexOf(state) + 1) * BAR_WIDTH / states.size();
         String bar = "[" + "=".repeat(done) + ">" + " ".repeat(BAR_WIDTH - done) + "]";
         return new Line(id, String.format(Locale.ROOT, "%s: %-9s %s", id, word, bar), id + ": " + word);
-    }
-
-    private static Duration monitor(Service service) {
-        Duration given = Times.duration(service.getSpec().getUpdate().getMonitor());
-        return given.isZero() ? DEFAULT_MONITOR : given;
     }
 }

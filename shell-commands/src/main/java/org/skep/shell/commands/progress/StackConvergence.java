@@ -1,250 +1,93 @@
 package org.skep.shell.commands.progress;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Map;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.command.StillRunning;
-import org.skep.api.runtime.ContainerLabels;
-import org.skep.control.ServiceChanges;
-import org.skep.control.ServiceChanges.Follower;
-import org.skep.control.standing.Phase;
-import org.skep.control.standing.Place;
+import org.skep.control.Control;
+import org.skep.control.standing.DeploymentStatus;
+import org.skep.control.standing.DeploymentTracker;
+import org.skep.control.standing.Goal;
+import org.skep.control.standing.ServiceStatus;
 import org.skep.control.standing.Standing;
-import org.skep.protocol.RestartPolicy;
-import org.skep.protocol.ServiceDependency;
-import org.skep.protocol.ServiceDependency.Condition;
-import org.skep.protocol.Task;
-import org.skep.protocol.TaskSpec;
-import org.skep.protocol.TaskState;
-import org.skep.protocol.TaskStatus;
-import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 
-/** Waits until all services of a stack are what their specifications say, and shows how they get there. */
-public final class StackConvergence {
+/** Waits for the services of a stack, and shows one line of progress for each. {@link DeploymentTracker} has the rules. */
+public record StackConvergence(
+        Control control, InstantSource clock, Session session, DeploymentTracker.Options options) {
 
-    private static final Duration PAUSE = Duration.ofMillis(200);
-
-    /** What has waited for another service goes on so soon after that one is there. */
-    private static final Duration REACTION = Duration.ofSeconds(1);
-
-    private final ServiceChanges changes;
-    private final InstantSource clock;
-    private final Session session;
-    private final Instant end;
-
-    public StackConvergence(ServiceChanges changes, InstantSource clock, Session session) {
-        this(changes, clock, session, Instant.MAX);
+    public StackConvergence(Control control, InstantSource clock, Session session) {
+        this(control, clock, session, DeploymentTracker.Options.DEFAULT);
     }
 
-    /** @param end what has not converged by then counts as failed */
-    public StackConvergence(ServiceChanges changes, InstantSource clock, Session session, Instant end) {
-        this.changes = changes;
-        this.clock = clock;
-        this.session = session;
-        this.end = end;
+    /** The goal of each service that a deploy left in the stack, by service ID. */
+    public static Map<String, Goal> goals(List<StackChange> deployed) {
+        Map<String, Goal> goals = new LinkedHashMap<>();
+        for (StackChange change : deployed) {
+            if (change.getNoun().equals("service") && change.getAction() != Action.REMOVE) {
+                goals.put(change.getId(), change.getAction() == Action.NONE ? Goal.RUNNING : Goal.CHANGED);
+            }
+        }
+        return goals;
     }
 
     /**
-     * Returns once all have converged, and what changed has stayed so for its monitoring time. A service that fails does not
-     * end the waiting while others are on their way: it may need them.
+     * Returns once all services have reached their goals.
      *
-     * @param deployed what became of the stack's objects
-     * @throws SkepException {@code NOT_CONVERGED} with the reason of each service
+     * @throws SkepException {@code NOT_CONVERGED} with the root causes
      * @throws StillRunning if the user does not want to wait
      */
-    public void await(String stack, List<StackChange> deployed, boolean quiet) throws InterruptedException {
-        Display display = quiet ? Display.NONE : Display.on(session);
-        List<Part> parts = new ArrayList<>();
-        Instant moved = clock.instant();
+    public void await(String stack, Map<String, Goal> goals, boolean quiet) throws InterruptedException {
         try {
-            for (StackChange change : deployed) {
-                if (change.getNoun().equals("service") && change.getAction() != Action.REMOVE) {
-                    parts.add(new Part(change, changes.follow(change.getId())));
-                }
-            }
-            while (!parts.stream().allMatch(part -> part.finished)) {
-                Duration pause = PAUSE;
-                for (Part part : parts) {
-                    if (!part.finished) {
-                        part.look(pause);
-                        pause = Duration.ZERO;
-                    }
-                }
-                Set<String> toComplete =
-                        parts.stream().flatMap(Part::toComplete).collect(Collectors.toSet());
-                parts.stream()
-                        .filter(part -> toComplete.contains(part.name) && part.mayComplete())
-                        .forEach(part -> part.finished = false);
-                Set<String> toBeHealthy =
-                        parts.stream().flatMap(Part::toBeHealthy).collect(Collectors.toSet());
-                parts.stream()
-                        .filter(part -> !toBeHealthy.contains(part.name) && part.runsUnhealthy())
-                        .forEach(part -> part.finished = true);
-                display.show(parts.stream().map(Part::line).toList());
-                Instant now = clock.instant();
-                if (!now.isBefore(end)) {
-                    refuse(
-                            stack,
-                            parts.stream()
-                                    .filter(part -> !part.finished && part.standing != null)
-                                    .toList());
-                }
-                Set<String> failed = parts.stream()
-                        .filter(Part::failed)
-                        .map(part -> part.name)
-                        .collect(Collectors.toSet());
-                if (!parts.stream().allMatch(part -> part.finished || part.failed() || part.needs(failed))) {
-                    moved = now;
-                } else if (!now.isBefore(moved.plus(REACTION))) {
-                    refuse(stack, parts.stream().filter(Part::failed).toList());
-                }
+            DeploymentStatus status = follow(goals, quiet);
+            if (!status.succeeded()) {
+                new FailureReport(control, session).print(status);
+                throw notConverged(stack, status);
             }
         } catch (InterruptedException e) {
             throw new StillRunning(
                     "Operation continuing in background.\nUse `stack ps " + stack + "` to check progress.");
-        } finally {
-            parts.forEach(part -> part.follower.close());
         }
     }
 
-    private static boolean runsOn(Task task) {
-        TaskStatus status = task.getStatus();
-        boolean unhealthy = status.getState() == TaskState.STARTING
-                && !status.getErr().isEmpty()
-                && !status.getContainer().getContainerId().isEmpty()
-                && task.getSpec().getContainer().containsLabels(ContainerLabels.PROJECT);
-        return unhealthy || status.getState() == TaskState.RUNNING;
+    /** As {@link #await}, but leaves a failure to the caller. */
+    public DeploymentStatus follow(Map<String, Goal> goals, boolean quiet) throws InterruptedException {
+        Display display = quiet ? Display.NONE : Display.on(session);
+        return new StatusPoller(control, clock)
+                .await(
+                        goals,
+                        options,
+                        status -> display.show(status.services().stream()
+                                .map(StackConvergence::line)
+                                .toList()));
     }
 
-    private static void refuse(String stack, List<Part> failed) {
-        if (!failed.isEmpty()) {
-            throw SkepException.state(
-                    "NOT_CONVERGED",
-                    "stack " + stack + " did not converge: "
-                            + failed.stream()
-                                    .map(part -> part.name + ": " + part.reason())
-                                    .collect(Collectors.joining("; ")),
-                    "see \"stack ps " + stack + "\"");
-        }
+    public static SkepException notConverged(String stack, DeploymentStatus status) {
+        return SkepException.state(
+                "NOT_CONVERGED",
+                "stack " + stack + " did not converge: " + FailureReport.summary(status, ""),
+                "see \"stack ps " + stack + "\"");
     }
 
-    /** One service. */
-    private final class Part {
-
-        private final String name;
-        private final boolean changed;
-        private final Follower follower;
-        private final ServiceProgress progress = new ServiceProgress();
-        private Standing standing;
-        private boolean finished;
-
-        Part(StackChange change, Follower follower) {
-            this.name = change.getName();
-            this.changed = change.getAction() != Action.NONE;
-            this.follower = follower;
+    private static Line line(ServiceStatus service) {
+        Standing standing = service.standing();
+        String name = service.name();
+        if (standing.finished() && standing.total() > 0) {
+            return Line.of(name, "completed");
         }
-
-        void look(Duration pause) throws InterruptedException {
-            Standing next = follower.next(pause);
-            standing = next == null ? standing : next;
-            if (standing != null) {
-                boolean stable =
-                        progress.show(standing, !goesBack(), clock.instant()).finished();
-                finished = !goesBack() && (stable || over() || !changed && standing.phase() == Phase.CONVERGED);
-            }
+        if (standing.started() && !standing.complete()) {
+            return Line.of(name, "running, but unhealthy");
         }
-
-        /** The services for which it is not enough to run: this one waits until they have completed. */
-        Stream<String> toComplete() {
-            return awaited(Condition.COMPLETED);
-        }
-
-        Stream<String> toBeHealthy() {
-            return awaited(Condition.HEALTHY);
-        }
-
-        private Stream<String> awaited(Condition condition) {
-            return standing == null
-                    ? Stream.empty()
-                    : standing.service().getSpec().getDependsOnList().stream()
-                            .filter(dependency -> dependency.getCondition() == condition)
-                            .map(ServiceDependency::getService);
-        }
-
-        /** Whether it waits for one of these services. */
-        boolean needs(Set<String> others) {
-            return standing != null
-                    && standing.service().getSpec().getDependsOnList().stream()
-                            .anyMatch(dependency -> others.contains(dependency.getService()));
-        }
-
-        /** Whether it has not yet, but will if it goes well. */
-        boolean mayComplete() {
-            return standing != null && (standing.job() ? !standing.complete() : runsOnce() && !over());
-        }
-
-        private boolean runsOnce() {
-            TaskSpec task = standing.service().getSpec().getTask();
-            return task.hasRestart() && task.getRestart().getCondition() != RestartPolicy.RestartCondition.ANY;
-        }
-
-        /** Its tasks are not to run again, and all have done their work, as those that migrate a database. */
-        private boolean over() {
-            return runsOnce() && all(task -> task.getStatus().getState() == TaskState.COMPLETE);
-        }
-
-        /** Containers of compose projects run whatever their health checks say. */
-        boolean runsUnhealthy() {
-            return standing != null && !standing.complete() && all(StackConvergence::runsOn);
-        }
-
-        private boolean all(Predicate<Task> wanted) {
-            List<Task> tasks = standing.places().stream()
-                    .filter(Place::counts)
-                    .map(Place::task)
-                    .toList();
-            return !tasks.isEmpty()
-                    && tasks.size() >= standing.total()
-                    && tasks.stream().allMatch(wanted);
-        }
-
-        /** However well it goes: the service will not have what was asked for. */
-        private boolean goesBack() {
-            UpdateState update = standing.update();
-            return changed && (update == UpdateState.ROLLBACK_STARTED || update == UpdateState.ROLLBACK_COMPLETED);
-        }
-
-        boolean failed() {
-            return !finished && standing != null && (goesBack() || standing.phase() == Phase.STUCK);
-        }
-
-        String reason() {
-            return goesBack() ? standing.service().getUpdateStatus().getMessage() : standing.reason();
-        }
-
-        Line line() {
-            if (standing == null) {
-                return new Line(name, name + ": ", "");
-            }
-            if (over()) {
-                return Line.of(name, "completed");
-            }
-            if (finished && runsUnhealthy()) {
-                return Line.of(name, "running, but unhealthy");
-            }
-            String count = Math.min(standing.done(), standing.total()) + " out of " + standing.total() + " tasks";
-            String text = name + ": " + count;
-            return new Line(name, failed() ? text + ": " + reason() : text, text);
-        }
+        String text = name + ": " + Math.min(standing.done(), standing.total()) + " out of " + standing.total()
+                + (standing.job() ? " tasks completed" : " tasks");
+        return switch (service.state()) {
+            case FAILED -> new Line(name, text + ": " + service.reason(), text);
+            case WAITING -> new Line(name, text + ": " + standing.waitReason(), text);
+            default -> new Line(name, text, text);
+        };
     }
 }

@@ -4,49 +4,47 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
-import org.skep.control.ServiceChanges.Follower;
-import org.skep.control.standing.Phase;
-import org.skep.control.standing.Standing;
+import org.skep.control.standing.DeploymentStatus;
+import org.skep.control.standing.DeploymentTracker;
+import org.skep.control.standing.Goal;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
-import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.value.GoDuration;
 
 /** Waits until a service is where a script needs it to be. The swarm itself tries for ever; this ends with a reason. */
 public final class Waiter {
 
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
     private final Control control;
     private final InstantSource clock;
     private final Optional<Duration> timeout;
-    private final Instant begin;
+    private final Instant deadline;
 
     /** @param timeout empty to wait as long as it takes */
     public Waiter(Control control, InstantSource clock, Optional<Duration> timeout) {
         this.control = control;
         this.clock = clock;
         this.timeout = timeout;
-        this.begin = clock.instant();
+        this.deadline = timeout.map(clock.instant()::plus).orElse(Instant.MAX);
     }
 
     /**
      * Until all tasks run, or have completed if it is a job, and no update is under way.
      *
-     * @throws SkepException {@code TIMEOUT}; {@code UPDATE_PAUSED}; {@code NOT_FOUND} once the service is removed
+     * @throws SkepException {@code TIMEOUT}; {@code UPDATE_PAUSED}; {@code NOT_CONVERGED}; {@code NOT_FOUND} once the service is removed
      */
-    public void converged(Service service) throws InterruptedException {
-        await(service, "converged", standing -> standing.phase() == Phase.CONVERGED);
+    public void converged(Service service, Session session) throws InterruptedException {
+        await(service, "converged", Goal.CONVERGED, session);
     }
 
     /**
@@ -54,12 +52,8 @@ public final class Waiter {
      *
      * @throws SkepException as {@link #converged}
      */
-    public void updated(Service service) throws InterruptedException {
-        await(
-                service,
-                "been updated",
-                standing ->
-                        standing.update() != UpdateState.UPDATING && standing.update() != UpdateState.ROLLBACK_STARTED);
+    public void updated(Service service, Session session) throws InterruptedException {
+        await(service, "been updated", Goal.UPDATED, session);
     }
 
     /**
@@ -77,7 +71,7 @@ public final class Waiter {
                 return;
             }
             int tasks = left.size();
-            if (left().isZero()) {
+            if (!clock.instant().isBefore(deadline)) {
                 throw late(
                         service,
                         "been removed",
@@ -124,39 +118,23 @@ public final class Waiter {
         }
     }
 
-    private void await(Service service, String what, Predicate<Standing> goal) throws InterruptedException {
-        try (Follower follower = control.changes().follow(service.getId())) {
-            String lack = "nothing is known of its tasks";
-            for (Duration pause = LONGEST_PAUSE; ; pause = left()) {
-                Standing standing = follower.next(pause);
-                if (standing != null) {
-                    refusePaused(standing);
-                    if (goal.test(standing)) {
-                        return;
-                    }
-                    lack = standing.reason();
-                }
-                if (left().isZero()) {
-                    throw late(service, what, lack, "see \"service explain " + name(service) + "\"");
-                }
-            }
+    private void await(Service service, String what, Goal goal, Session session) throws InterruptedException {
+        DeploymentStatus status = new StatusPoller(control, clock)
+                .await(Map.of(service.getId(), goal), new DeploymentTracker.Options(true, deadline), current -> {});
+        if (status.succeeded()) {
+            return;
         }
-    }
-
-    private Duration left() {
-        Duration left = timeout.map(most -> most.minus(Duration.between(begin, clock.instant())))
-                .orElse(LONGEST_PAUSE);
-        return left.isNegative() ? Duration.ZERO : left.compareTo(LONGEST_PAUSE) < 0 ? left : LONGEST_PAUSE;
-    }
-
-    /** Only an operator can help. */
-    private static void refusePaused(Standing standing) {
-        if (standing.update() == UpdateState.PAUSED || standing.update() == UpdateState.ROLLBACK_PAUSED) {
+        new FailureReport(control, session).print(status);
+        String name = name(service);
+        String reason = FailureReport.summary(status, name);
+        if (status.result() == DeploymentStatus.Result.TIMED_OUT) {
+            throw late(service, what, reason, "see \"service explain " + name + "\"");
+        }
+        if (status.services().get(0).standing().paused()) {
             throw SkepException.state(
-                    "UPDATE_PAUSED",
-                    "service " + name(standing.service()) + ": " + standing.reason(),
-                    "see \"service ps " + name(standing.service()) + "\"");
+                    "UPDATE_PAUSED", "service " + name + ": " + reason, "see \"service ps " + name + "\"");
         }
+        throw Convergence.notConverged(name, status);
     }
 
     private SkepException late(Service service, String what, String reason, String hint) {

@@ -14,6 +14,7 @@ import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.standing.Goal;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.ReplicatedService;
@@ -92,8 +93,8 @@ public final class ServiceCreate implements ShellCommand {
         HostAccessRule.check(ServiceSpec.getDefaultInstance(), spec, session);
         Service service = control.services().create(spec, Asking.by(session));
         NetworkReach.warn(service, control, session);
-        return waiting.finish(session, service.getId(), quiet -> new Convergence(control.changes(), clock, session)
-                .await(service, Convergence.Kind.CHANGE, quiet));
+        return waiting.finish(session, service.getId(), quiet -> new Convergence(control, clock, session)
+                .await(service, Goal.CHANGED, quiet));
     }
 
     private ServiceSpec blank() {

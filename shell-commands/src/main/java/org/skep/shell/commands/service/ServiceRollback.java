@@ -13,6 +13,7 @@ import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.standing.Goal;
 import org.skep.protocol.Service;
 import org.skep.shell.commands.Attempts;
 import org.skep.shell.commands.completion.RevisionNumbers;
@@ -65,7 +66,7 @@ public final class ServiceRollback implements ShellCommand {
     public Outcome run(Session session) throws InterruptedException {
         OptionalLong target = revision == null ? OptionalLong.empty() : OptionalLong.of(revision);
         Service service = Attempts.untilInSequence(() -> new Rollback(control, session).of(reference, target));
-        return waiting.finish(session, reference, quiet -> new Convergence(control.changes(), clock, session)
-                .await(service, Convergence.Kind.ROLLBACK, quiet));
+        return waiting.finish(session, reference, quiet -> new Convergence(control, clock, session)
+                .await(service, Goal.ROLLED_BACK, quiet));
     }
 }

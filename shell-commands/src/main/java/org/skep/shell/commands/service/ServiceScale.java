@@ -17,6 +17,7 @@ import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.standing.Goal;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.shell.commands.Attempts;
@@ -95,8 +96,7 @@ public final class ServiceScale implements ShellCommand {
         if (!waiting.detach()) {
             for (Service service : scaled) {
                 try {
-                    new Convergence(control.changes(), clock, session)
-                            .await(service, Convergence.Kind.CHANGE, waiting.quiet());
+                    new Convergence(control, clock, session).await(service, Goal.after(service), waiting.quiet());
                 } catch (SkepException e) {
                     failures.add(e);
                 }

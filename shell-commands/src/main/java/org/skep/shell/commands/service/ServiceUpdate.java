@@ -13,6 +13,7 @@ import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.standing.Goal;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.shell.commands.Attempts;
@@ -91,9 +92,9 @@ public final class ServiceUpdate implements ShellCommand {
         }
         Service service = Attempts.untilInSequence(() -> change(given, session));
         NetworkReach.warn(service, control, session);
-        Convergence.Kind kind = rollback ? Convergence.Kind.ROLLBACK : Convergence.Kind.CHANGE;
-        return waiting.finish(session, reference, quiet -> new Convergence(control.changes(), clock, session)
-                .await(service, kind, quiet));
+        Goal goal = rollback ? Goal.ROLLED_BACK : Goal.after(service);
+        return waiting.finish(
+                session, reference, quiet -> new Convergence(control, clock, session).await(service, goal, quiet));
     }
 
     private Service change(Given given, Session session) {

@@ -66,7 +66,8 @@ public final class ServiceWait implements ShellCommand {
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            description = "Give up after this time, with exit status 1 (default: wait as long as it takes)",
+            description =
+                    "Give up after this time, with exit status 1 (default: wait until the service succeeds or fails)",
             converter = DurationConverter.class)
     private Duration timeout;
 
@@ -91,8 +92,8 @@ public final class ServiceWait implements ShellCommand {
             return Outcome.done();
         }
         switch (goal) {
-            case CONVERGED -> waiter.converged(service);
-            case UPDATED -> waiter.updated(service);
+            case CONVERGED -> waiter.converged(service, session);
+            case UPDATED -> waiter.updated(service, session);
             case REMOVED -> waiter.removed(service, session);
         }
         return Outcome.done();

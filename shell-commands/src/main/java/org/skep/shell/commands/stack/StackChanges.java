@@ -39,7 +39,7 @@ public final class StackChanges {
         return waiting.finish(
                 session,
                 steps.isEmpty() ? "Stack " + stack + " has not changed" : String.join("\n", steps),
-                quiet -> convergence.await(stack, changes, quiet));
+                quiet -> convergence.await(stack, StackConvergence.goals(changes), quiet));
     }
 
     /** While it is done, in docker's words: a line for each object. */

@@ -94,7 +94,6 @@ public final class StackDeploy implements ShellCommand {
         }
         HostAccessRule.checkStack(() -> control.stacks().rehearse(stack, spec, prune), control, session);
         List<StackChange> changes = control.stacks().deploy(stack, spec, prune, Asking.by(session));
-        return StackChanges.finish(
-                stack, changes, waiting, session, new StackConvergence(control.changes(), clock, session));
+        return StackChanges.finish(stack, changes, waiting, session, new StackConvergence(control, clock, session));
     }
 }

@@ -66,8 +66,7 @@ public final class StackRollback implements ShellCommand {
         OptionalLong target = target();
         HostAccessRule.checkStack(() -> control.stacks().rehearseRollback(stack, target), control, session);
         List<StackChange> changes = control.stacks().rollback(stack, target, Asking.by(session));
-        return StackChanges.finish(
-                stack, changes, waiting, session, new StackConvergence(control.changes(), clock, session));
+        return StackChanges.finish(stack, changes, waiting, session, new StackConvergence(control, clock, session));
     }
 
     /** By its number, so that a deploy in between does not lead to another one than was checked. */

@@ -64,6 +64,7 @@ class ComposeCommandsTest {
     @BeforeEach
     void start() throws IOException {
         control.nodes.add(Fakes.node());
+        allRun();
         session.variable(
                 "SKEP_PWD", Files.createDirectory(parent.resolve("Shop")).toString());
     }
@@ -78,7 +79,7 @@ class ComposeCommandsTest {
     }
 
     private ComposeUp up() {
-        return new ComposeUp(control, List.of(images), CLOCK);
+        return new ComposeUp(control, List.of(images), List.of(containers), CLOCK);
     }
 
     private ServiceSpec deployed(int index) {
@@ -110,7 +111,9 @@ class ComposeCommandsTest {
                 Service service = control.services().get(id);
                 Task[] tasks = LongStream.rangeClosed(
                                 1, service.getSpec().getReplicated().getReplicas())
-                        .mapToObj(slot -> Fakes.task(service, slot, 1, TaskState.RUNNING))
+                        .mapToObj(slot -> Fakes.task(service, slot, 1, TaskState.RUNNING).toBuilder()
+                                .setSpecVersion(service.getSpecVersion())
+                                .build())
                         .toArray(Task[]::new);
                 return Fakes.standing(Fakes.NOW, service, tasks);
             }
@@ -422,6 +425,58 @@ class ComposeCommandsTest {
 
         assertThat(session.warned()).contains("tests-1 exited with code 3").contains("Stopping shop");
         assertThat(spec("db").getReplicated().getReplicas()).isZero();
+    }
+
+    /** A service of the project that "up" has just created, with one task. */
+    private Task created(String name, TaskState state, String error) {
+        Service service = inProject(name, 1);
+        Task.Builder task = Fakes.task(service, 1, 1, state).toBuilder();
+        task.getStatusBuilder().setErr(error).getContainerBuilder().setContainerId("c1");
+        control.tasks.add(task.build());
+        control.stacks.changes.add(StackChange.newBuilder()
+                .setAction(Action.NONE)
+                .setNoun("service")
+                .setId(service.getId())
+                .build());
+        control.following(() -> {}, List.of(Fakes.standing(Fakes.NOW, service, task.build())));
+        return task.build();
+    }
+
+    @Test
+    void aContainerThatCannotStartIsAFailure() throws IOException {
+        given("services: {tests: {image: tests}}");
+        created("tests", TaskState.FAILED, "no such file or directory");
+
+        assertThat(printed(up(), "--exit-code-from", "tests"))
+                .startsWith("exit 1: ")
+                .contains("no such file or directory");
+        assertThat(printed(new ComposePs(control, List.of(containers), CLOCK), "-a"))
+                .contains("Failed: no such file or directory")
+                .doesNotContain("Exited (0)");
+    }
+
+    @Test
+    void waitFailsOnAContainerThatHasBecomeUnhealthy() throws IOException {
+        given("services: {web: {image: web}}");
+        created("web", TaskState.RUNNING, "");
+        assertThat(printed(up(), "--wait")).isEmpty();
+
+        containers.unhealthy.add("c1");
+
+        assertThat(printed(up(), "-d")).isEmpty();
+        assertThatThrownBy(() -> printed(up(), "--wait")).hasMessageEndingWith("unhealthy: shop-web-1");
+    }
+
+    @Test
+    void startsAsManyAsBeforeWithoutTheHistory() throws IOException {
+        given("services: {web: {image: web}}");
+        Service.Builder stopped = inProject("web", 0).toBuilder().setReplicasBeforeStop(3);
+        stopped.getSpecBuilder().getReplicatedBuilder().setResting(true);
+        control.services.set(0, stopped.build());
+
+        printed(new ComposeStart(control, CLOCK));
+
+        assertThat(spec("web").getReplicated().getReplicas()).isEqualTo(3);
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.skep.shell.commands.listing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.protocol.CrashLoop;
@@ -27,5 +28,14 @@ class CrashLoopsTest {
                 .setCrashLoop(CrashLoop.newBuilder().setFailures(failures).setNextTry(Fakes.ago(-seconds)))
                 .build();
         assertThat(CrashLoops.words(task, Fakes.NOW).orElse("")).isEqualTo(words);
+    }
+
+    @Test
+    void rejectedTasksAreNotACrashLoop() {
+        Task task = Fakes.task(Fakes.service("web", 1), 1, 1, TaskState.READY).toBuilder()
+                .setCrashLoop(
+                        CrashLoop.newBuilder().setFailures(5).setRejected(true).setNextTry(Fakes.ago(-40)))
+                .build();
+        assertThat(CrashLoops.words(task, Fakes.NOW)).contains("rejected before, next try in 40 s");
     }
 }

@@ -14,11 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.command.StillRunning;
 import org.skep.control.ServiceChanges.Follower;
+import org.skep.control.standing.Goal;
 import org.skep.control.standing.Standing;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateStatus;
+import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.Fakes;
 
@@ -59,13 +61,15 @@ class ConvergenceTest {
         return this;
     }
 
-    private void await(Convergence.Kind kind, boolean quiet) throws InterruptedException {
+    private void await(Goal goal, boolean quiet) throws InterruptedException {
         InstantSource clock = () -> now;
-        new Convergence(this::follower, clock, session).await(web, kind, quiet);
+        FakeControl control = new FakeControl();
+        control.changes = this::follower;
+        new Convergence(control, clock, session).await(web, goal, quiet);
     }
 
     private void await() throws InterruptedException {
-        await(Convergence.Kind.CHANGE, false);
+        await(Goal.CHANGED, false);
     }
 
     private Task task(long slot, TaskState state) {
@@ -143,7 +147,7 @@ class ConvergenceTest {
 
     @Test
     void saysNothingWhenQuiet() throws InterruptedException {
-        then(web, task(1, TaskState.RUNNING), task(2, TaskState.RUNNING)).await(Convergence.Kind.CHANGE, true);
+        then(web, task(1, TaskState.RUNNING), task(2, TaskState.RUNNING)).await(Goal.CHANGED, true);
         assertThat(session.printed() + session.warned()).isEmpty();
     }
 
@@ -170,6 +174,19 @@ class ConvergenceTest {
                 .then(one, Fakes.task(one, 1, 1, TaskState.FAILED), replacement)
                 .await();
         assertThat(session.warned()).contains("verify: Detected task failure").endsWith("converged\n");
+    }
+
+    @Test
+    void failsWhenTasksKeepEndingWithinALongMonitoringPeriod() {
+        Service.Builder watched = Fakes.service("web", 1).toBuilder();
+        watched.getSpecBuilder().getUpdateBuilder().getMonitorBuilder().setSeconds(120);
+        Service one = watched.build();
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            Task failed = Fakes.failed(Fakes.task(one, 1, attempt, TaskState.FAILED), "task: non-zero exit (1)");
+            then(one, Fakes.task(one, 1, attempt, TaskState.RUNNING))
+                    .then(one, failed, Fakes.task(one, 1, attempt + 1, TaskState.READY));
+        }
+        assertThatThrownBy(this::await).hasMessageContaining("task: non-zero exit (1)");
     }
 
     private void failsWith(String reason) {
@@ -222,7 +239,7 @@ class ConvergenceTest {
                         .setMessage("rollback completed"))
                 .build();
         Task[] tasks = {task(1, TaskState.RUNNING), task(2, TaskState.RUNNING)};
-        then(rolledBack, tasks).await(Convergence.Kind.ROLLBACK, false);
+        then(rolledBack, tasks).await(Goal.ROLLED_BACK, false);
         assertThat(session.warned()).endsWith("converged\n");
         then(rolledBack, tasks).failsWith("update rolled back");
     }

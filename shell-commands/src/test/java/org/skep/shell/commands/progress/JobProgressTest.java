@@ -2,7 +2,11 @@ package org.skep.shell.commands.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.skep.control.standing.DeploymentStatus;
+import org.skep.control.standing.DeploymentTracker;
+import org.skep.control.standing.Goal;
 import org.skep.protocol.GlobalJob;
 import org.skep.protocol.JobStatus;
 import org.skep.protocol.ReplicatedJob;
@@ -38,13 +42,18 @@ class JobProgressTest {
                 .build();
     }
 
-    private ServiceProgress.View show(Service service, Task... tasks) {
-        return progress.show(Fakes.standing(Fakes.NOW, service, tasks), true, Fakes.NOW);
+    private record View(List<Line> lines, boolean finished) {}
+
+    private View show(Service service, Task... tasks) {
+        DeploymentTracker tracker = new DeploymentTracker(DeploymentTracker.Options.DEFAULT);
+        tracker.observe(Goal.CHANGED, Fakes.standing(Fakes.NOW, service, tasks), Fakes.NOW);
+        DeploymentStatus status = tracker.status(Fakes.NOW);
+        return new View(progress.lines(status.services().get(0)), status.succeeded());
     }
 
     @Test
     void countsWhatHasCompletedInThisRun() {
-        ServiceProgress.View view = show(
+        View view = show(
                 job,
                 task(1, 1, 1, TaskState.COMPLETE),
                 task(1, 2, 2, TaskState.COMPLETE),
@@ -62,7 +71,7 @@ class JobProgressTest {
 
     @Test
     void isDoneOnceAllHaveCompleted() {
-        ServiceProgress.View view = show(
+        View view = show(
                 job,
                 task(1, 2, 2, TaskState.COMPLETE),
                 task(2, 2, 2, TaskState.COMPLETE),
@@ -86,7 +95,7 @@ class JobProgressTest {
     void slotZeroIsASlotWhateverNodesItsTasksWereOn() {
         Task elsewhere =
                 task(0, 1, 2, TaskState.FAILED).toBuilder().setNodeId("gone").build();
-        ServiceProgress.View view = show(job, elsewhere, task(0, 2, 2, TaskState.COMPLETE));
+        View view = show(job, elsewhere, task(0, 2, 2, TaskState.COMPLETE));
         assertThat(view.lines())
                 .extracting(Line::plain)
                 .contains("1/3: complete")

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.command.StillRunning;
 import org.skep.api.runtime.ContainerLabels;
 import org.skep.control.ServiceChanges.Follower;
+import org.skep.control.standing.DeploymentTracker;
 import org.skep.control.standing.Standing;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.Service;
@@ -22,6 +23,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
+import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.Fakes;
 
@@ -40,9 +42,12 @@ class StackConvergenceTest {
     /** Time passes as somebody waits. */
     private Follower follow(String id) {
         return new Follower() {
+            private boolean first = true;
+
             @Override
             public Standing next(Duration timeout) throws InterruptedException {
-                now = now.plus(timeout);
+                now = first ? now : now.plus(timeout);
+                first = false;
                 if (Duration.between(Fakes.NOW, now).compareTo(LIMIT) > 0) {
                     throw new InterruptedException();
                 }
@@ -72,7 +77,14 @@ class StackConvergenceTest {
     }
 
     private void await(StackChange... changes) throws InterruptedException {
-        new StackConvergence(this::follow, () -> now, session).await("shop", List.of(changes), false);
+        await(Instant.MAX, changes);
+    }
+
+    private void await(Instant deadline, StackChange... changes) throws InterruptedException {
+        FakeControl control = new FakeControl();
+        control.changes = this::follow;
+        new StackConvergence(control, () -> now, session, new DeploymentTracker.Options(false, deadline))
+                .await("shop", StackConvergence.goals(List.of(changes)), false);
     }
 
     private static Task running(Service service) {
@@ -131,9 +143,8 @@ class StackConvergenceTest {
     @Test
     void waitsNoLongerThanItMay() {
         stands(web, Duration.ofSeconds(60), running(web));
-        StackConvergence impatient = new StackConvergence(this::follow, () -> now, session, Fakes.NOW.plusSeconds(30));
 
-        assertThatThrownBy(() -> impatient.await("shop", List.of(change(Action.CREATE, web)), false))
+        assertThatThrownBy(() -> await(Fakes.NOW.plusSeconds(30), change(Action.CREATE, web)))
                 .hasMessageContaining("stack shop did not converge: web: 0 of 1 tasks run");
         assertThat(now).isBefore(Fakes.NOW.plusSeconds(31));
     }
@@ -175,7 +186,7 @@ class StackConvergenceTest {
         Service.Builder site = web.toBuilder();
         site.getSpecBuilder()
                 .addDependsOn(ServiceDependency.newBuilder().setService("db").setCondition(Condition.HEALTHY));
-        stands(site.build(), Duration.ZERO);
+        stands(site.build(), Duration.ZERO, heldBack("waits until db is healthy"));
         runsUnhealthy(db, Duration.ZERO);
 
         assertThatThrownBy(() -> await(change(Action.CREATE, web), change(Action.CREATE, db)))
@@ -190,7 +201,7 @@ class StackConvergenceTest {
         Service.Builder site = web.toBuilder();
         site.getSpecBuilder()
                 .addDependsOn(ServiceDependency.newBuilder().setService("db").setCondition(Condition.COMPLETED));
-        Task held = Fakes.failed(Fakes.task(web, 1, 1, TaskState.PENDING), "waits until db has completed");
+        Task held = heldBack("waits until db has completed");
         Function<Instant, Boolean> migrated = moment -> moment.isAfter(Fakes.NOW.plusSeconds(60));
         standings.put(
                 db.getId(),
@@ -209,6 +220,68 @@ class StackConvergenceTest {
         await(change(Action.CREATE, web), change(Action.CREATE, db));
 
         assertThat(now).isAfter(Fakes.NOW.plusSeconds(60));
+    }
+
+    private Task heldBack(String reason) {
+        Task.Builder task = Fakes.task(web, 1, 1, TaskState.PENDING).toBuilder();
+        task.getStatusBuilder().setErr(reason).setHeldBack(true);
+        return task.build();
+    }
+
+    @Test
+    void failsWhenAConditionCanNeverBeMet() {
+        Service.Builder once = db.toBuilder();
+        once.getSpecBuilder().getTaskBuilder().getRestartBuilder().setCondition(RestartCondition.NONE);
+        Service.Builder site = web.toBuilder();
+        site.getSpecBuilder()
+                .addDependsOn(ServiceDependency.newBuilder().setService("db").setCondition(Condition.HEALTHY));
+        stands(once.build(), Duration.ZERO, Fakes.task(once.build(), 1, 1, TaskState.COMPLETE));
+        stands(site.build(), Duration.ZERO, heldBack("waits until db is healthy"));
+
+        assertThatThrownBy(() -> await(change(Action.CREATE, web), change(Action.CREATE, db)))
+                .hasMessage("stack shop did not converge: web: 0 of 1 tasks run; web.1: waits until db is healthy");
+    }
+
+    /** Three tasks that have crashed, and a fourth in the given state. */
+    private Task[] crashed(TaskState fourth) {
+        Task[] tasks = new Task[4];
+        for (int i = 0; i < 3; i++) {
+            Task.Builder task = Fakes.task(web, 1, i, TaskState.FAILED).toBuilder();
+            task.getStatusBuilder()
+                    .setErr("task: non-zero exit (1)")
+                    .getContainerBuilder()
+                    .setExitCode(1);
+            tasks[i] = task.build();
+        }
+        tasks[3] = Fakes.task(web, 1, 3, fourth);
+        return tasks;
+    }
+
+    @Test
+    void aServiceThatCrashedUntilAnotherWasUpGetsOneMoreAttempt() throws InterruptedException {
+        stands(db, Duration.ofSeconds(30), running(db));
+        standings.put(
+                web.getId(),
+                moment -> Fakes.standing(
+                        moment,
+                        web,
+                        crashed(now.isBefore(Fakes.NOW.plusSeconds(70)) ? TaskState.READY : TaskState.RUNNING)));
+
+        await(change(Action.CREATE, web), change(Action.CREATE, db));
+
+        assertThat(now).isAfter(Fakes.NOW.plusSeconds(70));
+    }
+
+    @Test
+    void aServiceThatFailsWhileOthersAreStillStartingFailsTheDeploy() {
+        stands(db, Duration.ofSeconds(60), running(db));
+        Task failed = Fakes.failed(Fakes.task(web, 1, 1, TaskState.FAILED), "task: non-zero exit (1)");
+        standings.put(
+                web.getId(),
+                moment -> Fakes.standing(moment, web, now.isBefore(Fakes.NOW.plusSeconds(20)) ? running(web) : failed));
+
+        assertThatThrownBy(() -> await(change(Action.CREATE, web), change(Action.CREATE, db)))
+                .hasMessageContaining("web.1: failed on node host1");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.skep.shell.commands.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
@@ -92,6 +93,22 @@ class ServiceWaitTest {
                         "updated"))
                 .hasMessage("service web: update paused due to failure of task x");
         assertThat(now).isEqualTo(Fakes.NOW);
+    }
+
+    @Test
+    void failsWhenTheUpdateIsRolledBack() {
+        String message = "update rolled back due to failure or early termination of task x: task: non-zero exit (1)";
+        Task[] tasks = {task(1, TaskState.RUNNING), task(2, TaskState.RUNNING)};
+        Standing rolledBack = with(updating(UpdateState.ROLLBACK_COMPLETED, "rollback completed"), tasks);
+
+        assertThatThrownBy(
+                        () -> await(List.of(with(updating(UpdateState.ROLLBACK_STARTED, message), tasks), rolledBack)))
+                .hasMessage("service web did not converge: " + message);
+        assertThatThrownBy(() -> await(List.of(rolledBack), "--for", "updated"))
+                .hasMessage("service web did not converge: update rolled back");
+        assertThatCode(() -> await(List.of(rolledBack)))
+                .as("a rollback in the past does not keep a service from converging")
+                .doesNotThrowAnyException();
     }
 
     @Test

@@ -1,0 +1,161 @@
+package org.skep.control.standing;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.control.standing.DeploymentStatus.Result;
+import org.skep.control.standing.ServiceStatus.State;
+import org.skep.protocol.ServiceDependency;
+import org.skep.protocol.ServiceDependency.Condition;
+
+/**
+ * Decides whether the services that a command waits for have succeeded, have failed, or are still making progress. Every
+ * command that waits uses these rules. The caller supplies standings and the time. Not thread-safe.
+ *
+ * <p>A failed service does not end the wait while another service makes progress, because the failed service may need the
+ * other one. A service that waits for a dependency makes progress for as long as the dependency does.
+ */
+public final class DeploymentTracker {
+
+    /** How long a failure among several services must last. A service needs a moment to react to another. */
+    private static final Duration FAILURE_DELAY = Duration.ofSeconds(1);
+
+    private final Options options;
+    private final Map<String, ServiceTracker> trackers = new LinkedHashMap<>();
+    private final Set<String> everUp = new HashSet<>();
+    private Optional<Instant> stalledSince = Optional.empty();
+
+    /**
+     * @param requireHealthy false to accept a container that runs but is unhealthy, unless a dependent service requires
+     *     it to be healthy
+     * @param deadline {@link Instant#MAX} for none
+     */
+    public record Options(boolean requireHealthy, Instant deadline) {
+        public static final Options DEFAULT = new Options(true, Instant.MAX);
+    }
+
+    public DeploymentTracker(Options options) {
+        this.options = options;
+    }
+
+    /** Records the current standing of a service. The goal of the first call for a service applies. */
+    public void observe(Goal goal, Standing standing, Instant now) {
+        ServiceTracker tracker = trackers.get(standing.name());
+        if (tracker == null) {
+            trackers.put(standing.name(), new ServiceTracker(goal, standing, now));
+            return;
+        }
+        boolean firstTimeUp = standing.complete() && everUp.add(standing.name());
+        if (firstTimeUp && !tracker.standing().complete()) {
+            // Services without depends_on often crash until the services that they use are up.
+            trackers.values().stream().filter(other -> other != tracker).forEach(ServiceTracker::allowAnotherAttempt);
+        }
+        tracker.observe(standing, now);
+    }
+
+    /** Forgets a dependency that was removed. */
+    public void forget(String name) {
+        trackers.remove(name);
+    }
+
+    /** The names of services that must also be observed, as {@link Goal#DEPENDENCY}, because a service waits for them. */
+    public Set<String> missingDependencies() {
+        return trackers.values().stream()
+                .map(ServiceTracker::standing)
+                .filter(Standing::waiting)
+                .flatMap(DeploymentTracker::dependencies)
+                .map(ServiceDependency::getService)
+                .filter(name -> !trackers.containsKey(name))
+                .collect(Collectors.toSet());
+    }
+
+    public DeploymentStatus status(Instant now) {
+        Map<String, ServiceStatus> all = new LinkedHashMap<>();
+        trackers.forEach((name, tracker) -> all.put(name, tracker.status(requirements(tracker), now)));
+        List<ServiceStatus> services = all.values().stream()
+                .filter(service -> trackers.get(service.name()).goal() != Goal.DEPENDENCY)
+                .toList();
+        boolean late = !now.isBefore(options.deadline());
+        // The deadline shortens the monitoring period; it does not fail tasks that run.
+        List<ServiceStatus> open = services.stream()
+                .filter(service -> service.state() != State.SUCCEEDED)
+                .filter(service -> !(late && service.state() == State.VERIFYING && !service.restarted()))
+                .toList();
+        if (open.isEmpty()) {
+            return new DeploymentStatus(Result.SUCCEEDED, services, List.of(), List.of());
+        }
+        List<ServiceStatus> involved = withDependencies(open, all);
+        boolean failed = hasStalled(involved, now);
+        if (!failed && !late) {
+            return new DeploymentStatus(Result.IN_PROGRESS, services, List.of(), List.of());
+        }
+        Set<String> names = involved.stream().map(ServiceStatus::name).collect(Collectors.toSet());
+        Map<Boolean, List<ServiceStatus>> byWaiting = involved.stream()
+                .collect(Collectors.partitioningBy(service -> service.state() == State.WAITING
+                        && dependencies(service.standing()).anyMatch(other -> names.contains(other.getService()))));
+        return new DeploymentStatus(
+                failed ? Result.FAILED : Result.TIMED_OUT, services, byWaiting.get(false), byWaiting.get(true));
+    }
+
+    /** Adds the unfinished services that the given services wait for, directly or indirectly. */
+    private static List<ServiceStatus> withDependencies(List<ServiceStatus> open, Map<String, ServiceStatus> all) {
+        Map<String, ServiceStatus> involved = new LinkedHashMap<>();
+        open.forEach(service -> collect(service, all, involved));
+        return List.copyOf(involved.values());
+    }
+
+    private static void collect(
+            ServiceStatus service, Map<String, ServiceStatus> all, Map<String, ServiceStatus> involved) {
+        if (involved.putIfAbsent(service.name(), service) == null && service.state() == State.WAITING) {
+            dependencies(service.standing())
+                    .map(dependency -> all.get(dependency.getService()))
+                    .filter(other -> other != null && other.state() != State.SUCCEEDED)
+                    .forEach(other -> collect(other, all, involved));
+        }
+    }
+
+    private boolean hasStalled(List<ServiceStatus> involved, Instant now) {
+        if (involved.stream()
+                .anyMatch(service -> service.state() == State.IN_PROGRESS || service.state() == State.VERIFYING)) {
+            stalledSince = Optional.empty();
+            return false;
+        }
+        Instant since = stalledSince.orElse(now);
+        stalledSince = Optional.of(since);
+        // Without a failed service, a condition can never be met, or the scheduler has yet to notice that it is met.
+        Duration delay = involved.stream().noneMatch(service -> service.state() == State.FAILED)
+                ? Places.PATIENCE
+                : trackers.size() > 1 ? FAILURE_DELAY : Duration.ZERO;
+        return !now.isBefore(since.plus(delay));
+    }
+
+    private ServiceTracker.Requirements requirements(ServiceTracker tracker) {
+        Standing standing = tracker.standing();
+        boolean runsOnce = TaskStatuses.runsOnce(standing.service().getSpec().getTask());
+        boolean observesOnly = tracker.goal() == Goal.CONVERGED || tracker.goal() == Goal.UPDATED;
+        boolean completed =
+                dependents(standing, Condition.COMPLETED).anyMatch(dependent -> runsOnce || dependent.waiting());
+        // A container that only has to complete is making progress whatever its health check says.
+        boolean healthy = options.requireHealthy() && !completed
+                || dependents(standing, Condition.HEALTHY).findAny().isPresent();
+        return new ServiceTracker.Requirements(
+                healthy, completed, observesOnly && !options.deadline().equals(Instant.MAX));
+    }
+
+    private Stream<Standing> dependents(Standing standing, Condition condition) {
+        return trackers.values().stream().map(ServiceTracker::standing).filter(other -> dependencies(other)
+                .anyMatch(dependency -> dependency.getCondition() == condition
+                        && dependency.getService().equals(standing.name())));
+    }
+
+    private static Stream<ServiceDependency> dependencies(Standing standing) {
+        return standing.service().getSpec().getDependsOnList().stream();
+    }
+}

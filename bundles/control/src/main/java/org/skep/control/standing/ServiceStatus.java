@@ -1,0 +1,39 @@
+package org.skep.control.standing;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.skep.protocol.Task;
+
+/**
+ * How far one service is from its {@link Goal}.
+ *
+ * @param reason why the goal is not reached
+ * @param failedTask the task whose log may explain a failure
+ * @param monitor how long tasks must run to count as stable
+ * @param monitorLeft how much of that period is left while the state is {@link State#VERIFYING}
+ * @param restarted whether a task ended while it was monitored
+ */
+public record ServiceStatus(
+        Standing standing,
+        State state,
+        String reason,
+        Optional<Task> failedTask,
+        Duration monitor,
+        Duration monitorLeft,
+        boolean restarted) {
+
+    /** The states of a service during a deployment. A service can leave every state again. */
+    public enum State {
+        IN_PROGRESS,
+        /** Its tasks or its update are held back until a dependency is ready. */
+        WAITING,
+        /** All tasks run, but not yet for the monitoring period. */
+        VERIFYING,
+        SUCCEEDED,
+        FAILED
+    }
+
+    public String name() {
+        return standing.name();
+    }
+}

@@ -1,0 +1,228 @@
+package org.skep.control.standing;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.control.standing.ServiceStatus.State;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus;
+import org.skep.protocol.Times;
+import org.skep.protocol.UpdateStatus.UpdateState;
+
+/** Judges one service against its goal. Remembers what a single {@link Standing} cannot show: stability and rollbacks. */
+final class ServiceTracker {
+
+    private static final Duration DEFAULT_MONITOR = Duration.ofSeconds(5);
+
+    /** Ends the wait for tasks that fail within a long monitoring period, but too late to count as a crash loop. */
+    private static final int MAX_FAILED_VERIFICATIONS = 3;
+
+    /**
+     * What the command and the dependent services require beyond the goal.
+     *
+     * @param healthy a running container that is unhealthy is not enough
+     * @param completed a running task is not enough
+     * @param waitForNode a task that fits on no node is not a failure
+     */
+    record Requirements(boolean healthy, boolean completed, boolean waitForNode) {}
+
+    private record Rollback(String reason, Optional<Task> failedTask) {}
+
+    private final Goal goal;
+    private Standing standing;
+    private boolean sawUpdate;
+    private Optional<Rollback> rollback = Optional.empty();
+    private Optional<Instant> runningSince = Optional.empty();
+    private int failedVerifications;
+
+    /** The ID of a failed task that does not decide the result, because its replacement may succeed. */
+    private Optional<String> toleratedFailure = Optional.empty();
+
+    ServiceTracker(Goal goal, Standing first, Instant now) {
+        this.goal = goal;
+        this.standing = first;
+        observe(first, now);
+        if (tasks(first).anyMatch(task -> task.getStatus().getState() == TaskState.STARTING)) {
+            allowAnotherAttempt();
+        }
+    }
+
+    Goal goal() {
+        return goal;
+    }
+
+    Standing standing() {
+        return standing;
+    }
+
+    void observe(Standing next, Instant now) {
+        if (runningSince.isPresent() && !(next.complete() && taskIds(next).equals(taskIds(standing)))) {
+            runningSince = Optional.empty();
+            failedVerifications += failureId(next).equals(failureId(standing)) ? 0 : 1;
+        }
+        if (runningSince.isEmpty() && next.complete()) {
+            runningSince = Optional.of(now);
+        }
+        standing = next;
+        sawUpdate |= next.updating();
+        if (rollback.isEmpty() && next.rolledBackAutomatically() && failsOnRollback()) {
+            rollback = Optional.of(new Rollback(rollbackReason(), next.lastFailure()));
+        }
+    }
+
+    private boolean failsOnRollback() {
+        return goal == Goal.CHANGED || goal == Goal.UPDATED || goal == Goal.CONVERGED && sawUpdate;
+    }
+
+    /** Only the message of a rollback in progress names the cause. */
+    private String rollbackReason() {
+        return standing.update() == UpdateState.ROLLBACK_STARTED
+                ? standing.service().getUpdateStatus().getMessage()
+                : "update rolled back"
+                        + standing.lastFailure()
+                                .filter(task -> !task.getStatus().getErr().isEmpty())
+                                .map(task -> " due to failure of task " + task.getId() + ": "
+                                        + task.getStatus().getErr())
+                                .orElse("");
+    }
+
+    /** Waits for the result of the next task, if the last task ran and failed. */
+    void allowAnotherAttempt() {
+        toleratedFailure = standing.lastFailure()
+                .filter(task -> task.getStatus().getState() == TaskState.FAILED)
+                .filter(task -> TaskStatuses.exitCode(task).isPresent())
+                .map(Task::getId);
+    }
+
+    ServiceStatus status(Requirements required, Instant now) {
+        Duration left = monitorLeft(now);
+        return new ServiceStatus(
+                standing,
+                state(required, left),
+                reason(required),
+                rollback.isPresent() ? rollback.get().failedTask() : standing.lastFailure(),
+                monitor(),
+                left,
+                failedVerifications > 0);
+    }
+
+    private State state(Requirements required, Duration monitorLeft) {
+        if (rollback.isPresent()) {
+            boolean rollingBack = standing.updating() && standing.phase() != Phase.STUCK && !standing.waiting();
+            return rollingBack ? State.IN_PROGRESS : State.FAILED;
+        }
+        boolean up = required.healthy() ? standing.complete() : standing.started();
+        boolean reached =
+                switch (goal) {
+                    case TASK_STARTING -> hasTaskIn(TaskState.STARTING);
+                    case TASK_STARTED -> hasTaskIn(TaskState.RUNNING);
+                    case UPDATED -> !standing.updating() && !standing.paused();
+                    case CONVERGED -> up && !standing.updating() && !standing.paused();
+                    case CHANGED, ROLLED_BACK -> up && !standing.paused();
+                    case RUNNING, DEPENDENCY -> up;
+                };
+        if (reached && (!required.completed() || standing.finished())) {
+            return monitorLeft.isZero() ? State.SUCCEEDED : State.VERIFYING;
+        }
+        if (!reached && hasFailed(required)) {
+            return State.FAILED;
+        }
+        return standing.waiting() ? State.WAITING : State.IN_PROGRESS;
+    }
+
+    private boolean hasTaskIn(TaskState least) {
+        return tasks(standing).anyMatch(task -> task.getStatus().getState().getNumber() >= least.getNumber());
+    }
+
+    private boolean hasFailed(Requirements required) {
+        if (goal == Goal.DEPENDENCY && places(Phase.UNDER_WAY).findAny().isPresent()) {
+            // One running task is enough for most conditions.
+            return false;
+        }
+        if (standing.paused() || failedVerifications >= MAX_FAILED_VERIFICATIONS) {
+            return true;
+        }
+        if (standing.phase() != Phase.STUCK) {
+            return false;
+        }
+        if (standing.total() == 0) {
+            return !required.waitForNode();
+        }
+        return places(Phase.STUCK).anyMatch(place -> !mayRecover(place.task(), required));
+    }
+
+    private boolean mayRecover(Task task, Requirements required) {
+        if (TaskStatuses.isUnhealthy(task)) {
+            return !required.healthy();
+        }
+        TaskStatus status = task.getStatus();
+        if (status.getState() == TaskState.PENDING && !status.getErr().isEmpty()) {
+            return required.waitForNode();
+        }
+        return toleratedFailure.isPresent()
+                && toleratedFailure.equals(failureId(standing))
+                && task.getDesiredState().getNumber() <= TaskState.COMPLETE_VALUE
+                && status.getErr().isEmpty();
+    }
+
+    private String reason(Requirements required) {
+        if (rollback.isPresent()) {
+            return rollback.get().reason() + (standing.phase() == Phase.STUCK ? "; " + standing.reason() : "");
+        }
+        if (!standing.reason().isEmpty()) {
+            return standing.reason();
+        }
+        if (required.completed() && !standing.finished()) {
+            return "its tasks are running and have not completed";
+        }
+        return failedVerifications > 0 ? "its tasks do not keep running" : "";
+    }
+
+    private Duration monitor() {
+        Duration configured =
+                Times.duration(standing.service().getSpec().getUpdate().getMonitor());
+        Duration monitor = configured.isZero() ? DEFAULT_MONITOR : configured;
+        return switch (goal) {
+            case CHANGED, ROLLED_BACK -> monitor;
+            case RUNNING, CONVERGED -> monitor.compareTo(DEFAULT_MONITOR) < 0 ? monitor : DEFAULT_MONITOR;
+            case UPDATED, TASK_STARTING, TASK_STARTED, DEPENDENCY -> Duration.ZERO;
+        };
+    }
+
+    /** Tasks that have completed cannot fail any more, and need no monitoring. */
+    private Duration monitorLeft(Instant now) {
+        if (runningSince.isEmpty() || standing.job() || standing.finished() && standing.total() > 0) {
+            return Duration.ZERO;
+        }
+        Instant since = runningSince.get();
+        if (goal == Goal.RUNNING || goal == Goal.CONVERGED) {
+            // The time before the command began counts too.
+            Instant lastStart =
+                    tasks(standing).map(Places::since).max(Instant::compareTo).orElse(Instant.EPOCH);
+            since = lastStart.isBefore(since) ? lastStart : since;
+        }
+        Duration left = monitor().minus(Duration.between(since, now));
+        return left.isNegative() ? Duration.ZERO : left;
+    }
+
+    private Stream<Place> places(Phase phase) {
+        return standing.places().stream()
+                .filter(place -> place.phase() == phase && (place.counts() || phase == Phase.STUCK));
+    }
+
+    private static Stream<Task> tasks(Standing standing) {
+        return standing.places().stream().filter(Place::counts).map(Place::task);
+    }
+
+    private static Set<String> taskIds(Standing standing) {
+        return tasks(standing).map(Task::getId).collect(Collectors.toSet());
+    }
+
+    private static Optional<String> failureId(Standing standing) {
+        return standing.lastFailure().map(Task::getId);
+    }
+}

@@ -1,0 +1,84 @@
+package org.skep.shell.commands.progress;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.skep.api.SkepException;
+import org.skep.api.command.Session;
+import org.skep.control.Control;
+import org.skep.control.Logs;
+import org.skep.control.standing.DeploymentStatus;
+import org.skep.control.standing.ServiceStatus;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.shell.commands.listing.Texts;
+
+/** Explains a failed deployment: each root cause with its task's last log lines, then the services that wait for it. */
+public record FailureReport(Control control, Session session) {
+
+    private static final int LOG_LINES = 10;
+    private static final int LOG_WIDTH = 500;
+
+    /** Prints to standard error. Prints nothing if the one-line {@link #summary} says everything. */
+    public void print(DeploymentStatus status) throws InterruptedException {
+        List<String> lines = new ArrayList<>();
+        for (ServiceStatus cause : status.causes()) {
+            lines.add(cause.name()
+                    + (cause.state() == ServiceStatus.State.FAILED ? " failed: " : " is not ready: ")
+                    + cause.reason());
+            if (cause.failedTask().isPresent()) {
+                lines.addAll(log(cause.failedTask().get()));
+            }
+        }
+        status.waiting()
+                .forEach(service ->
+                        lines.add(service.name() + " " + service.standing().waitReason()));
+        if (lines.size() > 1) {
+            session.out().flush();
+            lines.forEach(session.err()::println);
+            session.err().flush();
+        }
+    }
+
+    /**
+     * The root causes in one line.
+     *
+     * @param subject the service that the surrounding message names already; empty for a stack
+     */
+    public static String summary(DeploymentStatus status, String subject) {
+        return status.causes().stream()
+                .map(cause -> cause.name().equals(subject)
+                        ? cause.reason()
+                        : (subject.isEmpty() ? "" : "dependency ") + cause.name() + ": " + cause.reason())
+                .collect(Collectors.joining("; "));
+    }
+
+    private List<String> log(Task task) throws InterruptedException {
+        List<String> lines = new ArrayList<>();
+        if (task.getStatus().getState() == TaskState.REJECTED) {
+            return lines;
+        }
+        try {
+            control.logs()
+                    .read(
+                            task.getId(),
+                            new Logs.Query(false, LOG_LINES, Instant.MIN),
+                            message ->
+                                    lines.add("  | " + shorten(message.getData().toStringUtf8())),
+                            warning -> lines.add("  (" + warning + ")"));
+        } catch (SkepException e) {
+            lines.add("  (the log is not available: " + e.getMessage() + ")");
+        }
+        if (!lines.isEmpty()) {
+            lines.add(0, "  Last log lines of task " + Texts.id(task.getId(), false) + ":");
+        }
+        return lines;
+    }
+
+    /** Keeps the indentation, which stack traces need. */
+    private static String shorten(String logLine) {
+        String line = logLine.stripTrailing();
+        return line.length() <= LOG_WIDTH ? line : line.substring(0, LOG_WIDTH) + "...";
+    }
+}

@@ -1,0 +1,124 @@
+package org.skep.shell.commands.progress;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.control.Control;
+import org.skep.control.ServiceChanges.Follower;
+import org.skep.control.standing.DeploymentStatus;
+import org.skep.control.standing.DeploymentTracker;
+import org.skep.control.standing.Goal;
+import org.skep.control.standing.ServiceStatus;
+import org.skep.control.standing.Standing;
+import org.skep.protocol.Service;
+
+/** Feeds a {@link DeploymentTracker} with the standings of services and their dependencies until it has a result. */
+public record StatusPoller(Control control, InstantSource clock) {
+
+    private static final Duration FIRST_STANDING_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Only the first follower blocks, so changes of the other services are noticed after this interval. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    private record Watch(String name, Goal goal, Follower follower) {}
+
+    /**
+     * @param goals by service ID, in the order of the result
+     * @param progress called with every status, including the last
+     * @return a status that is no longer in progress
+     * @throws SkepException {@code NOT_FOUND} if one of the services is removed
+     */
+    public DeploymentStatus await(
+            Map<String, Goal> goals, DeploymentTracker.Options options, Consumer<DeploymentStatus> progress)
+            throws InterruptedException {
+        DeploymentTracker tracker = new DeploymentTracker(options);
+        List<Watch> watches = new ArrayList<>();
+        try {
+            for (Map.Entry<String, Goal> goal : goals.entrySet()) {
+                watches.add(watch(goal.getKey(), goal.getValue(), tracker, options.deadline()));
+            }
+            while (true) {
+                watchDependencies(tracker, watches, options.deadline());
+                DeploymentStatus status = tracker.status(clock.instant());
+                progress.accept(status);
+                if (status.result() != DeploymentStatus.Result.IN_PROGRESS) {
+                    return status;
+                }
+                poll(tracker, watches, watches.size() > 1 ? POLL_INTERVAL : untilNextSecond(status));
+            }
+        } finally {
+            watches.forEach(watch -> watch.follower().close());
+        }
+    }
+
+    private Watch watch(String id, Goal goal, DeploymentTracker tracker, Instant deadline) throws InterruptedException {
+        Follower follower = control.changes().follow(id);
+        try {
+            Standing first;
+            while ((first = follower.next(FIRST_STANDING_TIMEOUT)) == null) {
+                if (!clock.instant().isBefore(deadline)) {
+                    throw SkepException.state(
+                            "TIMEOUT", "this manager has not received the state of service " + id, "see \"node ls\"");
+                }
+            }
+            tracker.observe(goal, first, clock.instant());
+            return new Watch(first.name(), goal, follower);
+        } catch (InterruptedException | RuntimeException e) {
+            follower.close();
+            throw e;
+        }
+    }
+
+    private void watchDependencies(DeploymentTracker tracker, List<Watch> watches, Instant deadline)
+            throws InterruptedException {
+        for (String name : tracker.missingDependencies()) {
+            try {
+                Service service = control.services().get(name);
+                // The lookup also matches the prefix of an ID.
+                if (service.getSpec().getAnnotations().getName().equals(name)) {
+                    watches.add(watch(service.getId(), Goal.DEPENDENCY, tracker, deadline));
+                }
+            } catch (SkepException e) {
+                // No task waits for a dependency that does not exist.
+                if (!e.code().equals(ErrorCodes.NOT_FOUND)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void poll(DeploymentTracker tracker, List<Watch> watches, Duration interval) throws InterruptedException {
+        Duration timeout = interval;
+        for (Iterator<Watch> each = watches.iterator(); each.hasNext(); timeout = Duration.ZERO) {
+            Watch watch = each.next();
+            try {
+                Standing standing = watch.follower().next(timeout);
+                if (standing != null) {
+                    tracker.observe(watch.goal(), standing, clock.instant());
+                }
+            } catch (SkepException e) {
+                if (watch.goal() != Goal.DEPENDENCY || !e.code().equals(ErrorCodes.NOT_FOUND)) {
+                    throw e;
+                }
+                each.remove();
+                watch.follower().close();
+                tracker.forget(watch.name());
+            }
+        }
+    }
+
+    /** Keeps the countdown of the monitoring period regular. */
+    private static Duration untilNextSecond(DeploymentStatus status) {
+        ServiceStatus service = status.services().get(0);
+        return service.state() == ServiceStatus.State.VERIFYING
+                ? Duration.ofMillis(Math.max(1, (service.monitorLeft().toMillis() - 1) % 1000 + 1))
+                : Duration.ofSeconds(1);
+    }
+}
