@@ -25,6 +25,21 @@
       <artifactId>org.skep.http</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.control</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- Only the access policy is used. With Bouncy Castle on the class path, SSH would run other code in tests. -->
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -46,7 +46,7 @@ class ArchitectureIT {
             Map.entry("org.skep.names", Set.of("api")),
             Map.entry("org.skep.proxy", Set.of("api")),
             Map.entry("org.skep.plugins", Set.of("api")),
-            Map.entry("org.skep.shell", Set.of("api", "template", "http")),
+            Map.entry("org.skep.shell", Set.of("protocol", "api", "control.access", "template", "http")),
             Map.entry(
                     "org.skep.docker.api",
                     Set.of("protocol", "api", "control", "docker.json", "http", "shell", "template")),

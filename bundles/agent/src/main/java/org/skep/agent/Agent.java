@@ -22,6 +22,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.SkepException;
+import org.skep.api.node.ApiCertificates;
 import org.skep.api.node.Departure;
 import org.skep.api.node.KnownManagers;
 import org.skep.api.node.NodeAddresses;
@@ -159,6 +160,15 @@ public final class Agent implements Departure {
 
     void unsetVersions(SkepVersions value) {
         loop.execute(() -> version.use(Optional.empty()));
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void setApiCertificates(ApiCertificates value) {
+        loop.execute(() -> worker.use(Optional.of(value)));
+    }
+
+    void unsetApiCertificates(ApiCertificates value) {
+        loop.execute(() -> worker.use(Optional.empty()));
     }
 
     @Override

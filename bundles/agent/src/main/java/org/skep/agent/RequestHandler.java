@@ -26,15 +26,21 @@ final class RequestHandler {
     private final Function<String, TaskManager> tasks;
     private final PathLook paths;
     private final VolumeDeletions volumes;
+    private final SwarmAccessCopy access;
     private final Set<TaskCommand> commands = ConcurrentHashMap.newKeySet();
 
     /** @param tasks those of this node by ID; null for others */
     RequestHandler(
-            ExecutorService workers, Function<String, TaskManager> tasks, PathLook paths, VolumeDeletions volumes) {
+            ExecutorService workers,
+            Function<String, TaskManager> tasks,
+            PathLook paths,
+            VolumeDeletions volumes,
+            SwarmAccessCopy access) {
         this.workers = workers;
         this.tasks = tasks;
         this.paths = paths;
         this.volumes = volumes;
+        this.access = access;
     }
 
     void answer(ReachRequest request, WorkerSession session) {
@@ -65,6 +71,10 @@ final class RequestHandler {
                             .setProcesses(look.look(request.getProcesses()))
                             .build());
                 }
+                case ACCESS ->
+                    run(request, session, () -> FromNode.newBuilder()
+                            .setAccess(access.update(request.getAccess()))
+                            .build());
                 case WHAT_NOT_SET -> LOG.warn("a manager asks for something that this version does not know");
             }
         } catch (SkepException e) {

@@ -20,6 +20,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.SwarmNetworks;
+import org.skep.api.node.ApiCertificates;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.runtime.NodeRuntime;
@@ -67,6 +68,7 @@ final class Worker implements ManagerSession.Events {
     private final StatusReporter reporter;
     private final SwarmPlugins plugins;
     private final SwarmVersion version;
+    private final SwarmAccessCopy access;
     private final LogSubscriptions logs;
     private final RequestHandler answers;
     private final ManagerSession session;
@@ -121,6 +123,7 @@ final class Worker implements ManagerSession.Events {
         this.self = self;
         this.plugins = plugins;
         this.version = version;
+        this.access = new SwarmAccessCopy(stateDir);
         this.state = new WorkerState(stateDir, membership);
         this.filesRoot = new FilesRoot(memory, membership.nodeId());
         TaskFiles files = new TaskFiles(filesRoot, drivers, new DataTemplates(data, self::place));
@@ -128,7 +131,7 @@ final class Worker implements ManagerSession.Events {
                 loop, workers, clock, drivers, attachments, networks, new Expansion(self::place), files, () -> patient);
         this.logs = new LogSubscriptions(loop, workers, membership.nodeId());
         this.answers = new RequestHandler(
-                workers, tasks::get, new PathLook(drivers, networks), new VolumeDeletions(attachments));
+                workers, tasks::get, new PathLook(drivers, networks), new VolumeDeletions(attachments), access);
         this.session = new ManagerSession(loop, workers, membership.nodeId(), random, this);
         this.facts = facts;
         this.reporter = new StatusReporter(loop, session::abandon);
@@ -170,6 +173,10 @@ final class Worker implements ManagerSession.Events {
         }
     }
 
+    void use(Optional<ApiCertificates> certificates) {
+        access.use(certificates);
+    }
+
     void reach(Optional<Dispatcher> dispatcher) {
         if (!closed && !departing) {
             session.reach(dispatcher);
@@ -201,6 +208,7 @@ final class Worker implements ManagerSession.Events {
     /** Lets go: tasks run on. */
     void close() {
         closed = true;
+        access.close();
         follower.close();
         session.close(false);
         logs.closeAll();
@@ -258,6 +266,11 @@ final class Worker implements ManagerSession.Events {
     @Override
     public void assignments(AssignmentsMessage message) {
         networks.hear(message);
+        if (message.hasAccess() && message.getType() == AssignmentsMessage.Type.COMPLETE) {
+            access.replace(message.getAccess());
+        } else if (message.hasAccess()) {
+            access.update(message.getAccess());
+        }
         if (message.hasPlugins()) {
             open.ifPresent(manager -> plugins.want(message.getPlugins().getPluginsList(), manager, this::describe));
         }

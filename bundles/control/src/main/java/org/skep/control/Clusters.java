@@ -22,6 +22,9 @@ public interface Clusters {
      */
     Cluster update(long version, ClusterSpec spec);
 
+    /** Does {@link #update} and {@link #rotateRoot} in one transaction. */
+    void updateAndRotateRoot(long version, ClusterSpec spec, Optional<Signer> signer, long count);
+
     /** What a node of this role needs to join. */
     Invitation joinToken(NodeRole role, boolean rotate);
 

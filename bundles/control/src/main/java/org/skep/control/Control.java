@@ -8,6 +8,9 @@ package org.skep.control;
  * <p>While there is no leader, calls wait for one for up to 10 seconds, and then answer {@code NO_LEADER}: nothing was done.
  * A change whose leader is lost before it has answered is made again only where that cannot make it twice; else it answers
  * {@code OUTCOME_UNKNOWN}. Safe for use from any thread; an interrupt ends the waiting.
+ *
+ * <p>Calls are authorized for the {@link org.skep.control.access.Principal} of the thread, and answer {@code FORBIDDEN} if
+ * its role is too low.
  */
 public interface Control {
 
@@ -46,6 +49,11 @@ public interface Control {
     Events events();
 
     Backups backups();
+
+    SwarmUsers users();
+
+    /** Works on every node. */
+    HostAccessGuard hostAccess();
 
     /**
      * This manager's own copy of the state; no other is asked. Managers that agree have one digest at one index.

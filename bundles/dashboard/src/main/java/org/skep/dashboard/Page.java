@@ -19,9 +19,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.control.Control;
+import org.skep.control.access.Permission;
 import org.skep.dashboard.picture.Picture;
 import org.skep.http.Exchange;
 import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.NodeUsers;
 import org.skep.shell.visit.Lines;
 
 /** Answers the page: what it is made of to everybody, what it shows to those who are signed in. */
@@ -42,7 +44,7 @@ public final class Page {
 
     private final Assets assets = new Assets();
     private final Visits visits;
-    private final FileUsers users;
+    private final NodeUsers users;
     private final Feed feed;
     private final Control control;
     private final Changes changes;
@@ -52,7 +54,7 @@ public final class Page {
     @Activate
     public Page(
             @Reference Visits visits,
-            @Reference FileUsers users,
+            @Reference NodeUsers users,
             @Reference Feed feed,
             @Reference Control control,
             @Reference Lines lines) {
@@ -95,7 +97,7 @@ public final class Page {
     private void show(Exchange exchange, List<String> path, Viewer viewer) throws IOException {
         switch (path.get(0)) {
             case "live" -> live(exchange, viewer);
-            case "logs" -> new LogFeed(control.logs()).send(exchange, () -> may(exchange, Role.VIEWER));
+            case "logs" -> new LogFeed(control.logs()).send(exchange, () -> may(exchange, Permission.READ));
             case "run" -> changes.run(exchange, viewer, text(exchange));
             case "console" -> console(exchange, path, viewer);
             default -> done(exchange, 204);
@@ -106,7 +108,7 @@ public final class Page {
     private void console(Exchange exchange, List<String> path, Viewer viewer) throws IOException {
         if (path.size() == 1) {
             consoles.open(
-                    exchange, viewer, visit(exchange).orElse(""), text(exchange), () -> may(exchange, Role.OPERATOR));
+                    exchange, viewer, visit(exchange).orElse(""), text(exchange), () -> may(exchange, Permission.EXEC));
             return;
         }
         if (path.size() == 2) {
@@ -145,12 +147,12 @@ public final class Page {
     }
 
     /** Still, while an answer goes on. */
-    private boolean may(Exchange exchange, Role role) {
+    private boolean may(Exchange exchange, Permission permission) {
         return visit(exchange)
                 .filter(any -> !over)
                 .flatMap(visits::user)
                 .flatMap(this::role)
-                .filter(it -> it.includes(role))
+                .filter(permission::isGrantedTo)
                 .isPresent();
     }
 

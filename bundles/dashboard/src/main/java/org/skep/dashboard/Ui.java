@@ -7,17 +7,17 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.Endpoint;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
 
 /** {@code ui}: the way to the page in the browser. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("ui")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "ui", description = "Print the address of the swarm's page, good for one use within a minute")
 public final class Ui implements ShellCommand {
 

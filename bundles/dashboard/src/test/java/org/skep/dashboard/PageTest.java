@@ -30,6 +30,7 @@ import org.skep.api.command.Role;
 import org.skep.api.node.NodeConfig;
 import org.skep.http.server.BlockingServer;
 import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.NodeUsers;
 import org.skep.shell.visit.Lines;
 import org.skep.shell.visit.Visitor;
 
@@ -69,7 +70,7 @@ class PageTest {
         door = new PageDoor(config, new BlockingServer());
         Lines lines = this::run;
         // No test here looks at the swarm.
-        door.bindPage(new Page(visits, users, new Feed(null, null), null, lines));
+        door.bindPage(new Page(visits, new NodeUsers(users), new Feed(null, null), null, lines));
         address = door.open();
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.skep.protocol.AccessFiles;
 import org.skep.protocol.Assignment;
 import org.skep.protocol.AssignmentChange;
 import org.skep.protocol.AssignmentChange.AssignmentAction;
@@ -18,6 +19,7 @@ import org.skep.protocol.Config;
 import org.skep.protocol.Secret;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.access.NodeAccess;
 import org.skep.protocol.plugin.PluginList;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.protocol.upgrade.NextVersion;
@@ -35,6 +37,7 @@ final class Assignments {
     private final Set<String> sent = new LinkedHashSet<>();
     private List<SwarmPlugin> plugins = List.of();
     private NextVersion version = NextVersion.getDefaultInstance();
+    private NodeAccess access = NodeAccess.getDefaultInstance();
     private long sequence;
 
     Assignments(String nodeId, Neighbourhood neighbourhood) {
@@ -85,9 +88,16 @@ final class Assignments {
                 : Optional.of(message(Type.INCREMENTAL, news, view));
     }
 
-    /** Whether the node is to have other plug-ins than it was told, or another version of all. */
+    /** Whether the node's plug-ins, version or users differ from those that were sent. */
     boolean programsDiffer(View view) {
-        return pluginsDiffer(view) || !version(view).equals(version);
+        return pluginsDiffer(view) || !version(view).equals(version) || accessDiffers(view);
+    }
+
+    private boolean accessDiffers(View view) {
+        return view.cluster()
+                .filter(cluster -> !cluster.getAccess().equals(access.getAccess())
+                        || cluster.getSpec().getRestrictOperators() != access.getRestrictOperators())
+                .isPresent();
     }
 
     private boolean pluginsDiffer(View view) {
@@ -193,6 +203,10 @@ final class Assignments {
         if (!version(view).equals(version)) {
             version = version(view);
             message.setNextVersion(version);
+        }
+        if (view.cluster().isPresent() && (type == Type.COMPLETE || accessDiffers(view))) {
+            access = AccessFiles.of(view.cluster().get());
+            message.setAccess(access);
         }
         return message.setType(type)
                 .setAppliesTo(appliesTo)

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.file.DurableFile;
+import org.skep.protocol.AccessFiles;
 
 /** What a swarm leaves in the state directory, and the file that says which swarm it is. */
 final class StateFiles {
@@ -100,6 +101,7 @@ final class StateFiles {
     void wipe() throws IOException {
         wipeManager();
         DirectoryTree.delete(directory.resolve(WORKER));
+        Files.deleteIfExists(new AccessFiles(directory).swarmFile());
         Files.deleteIfExists(record);
         Files.deleteIfExists(leaving);
         DurableFile.syncDirectory(directory);

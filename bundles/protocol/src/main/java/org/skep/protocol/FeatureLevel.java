@@ -14,7 +14,10 @@ import java.util.List;
 public final class FeatureLevel {
 
     /** What this version knows. The first release says nothing of levels, which is 0. */
-    public static final int KNOWN = 1;
+    public static final int KNOWN = 2;
+
+    /** The first level with users of the swarm, and at which the leader authorizes calls. */
+    public static final int ACCESS_CONTROL = 2;
 
     private FeatureLevel() {}
 

@@ -16,6 +16,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Role;
+import org.skep.api.command.RunsProgram;
 import org.skep.api.command.Secret;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -42,6 +43,7 @@ public final class FakeCommands implements Commands {
         add(Role.VIEWER, () -> new ServiceLogs(calls), "service logs");
         add(Role.VIEWER, Flood::new, "flood");
         add(Role.VIEWER, SwarmJoin::new, "swarm join");
+        add(Role.OPERATOR, TaskExec::new, "task exec");
         add(Role.VIEWER, Size::new, "size");
         add(Role.VIEWER, Boom::new, "boom");
         add(Role.VIEWER, Unlock::new, "unlock");
@@ -220,6 +222,22 @@ public final class FakeCommands implements Commands {
         @Override
         public String toString() {
             return name().toLowerCase(java.util.Locale.ROOT);
+        }
+    }
+
+    @OptionsFirst
+    @RunsProgram
+    @Command(name = "exec", description = "Run a program")
+    static final class TaskExec implements ShellCommand {
+        @Option(names = "-u")
+        private String user = "";
+
+        @Parameters
+        private List<String> words = List.of();
+
+        @Override
+        public Outcome run(Session session) {
+            return Outcome.text(user + words);
         }
     }
 

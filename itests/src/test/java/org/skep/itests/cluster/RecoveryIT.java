@@ -24,6 +24,8 @@ class RecoveryIT {
         Host survivor = hosts.get(3);
         Host worker = hosts.get(4);
         swarm.skep("config create kept /etc/hostname");
+        swarm.skep("user add ada --role admin");
+        assertThat(Swarm.table(worker, "user ls", "Name", "Scope")).containsExactly(List.of("ada", "swarm"));
         swarm.skep("service create -d --name lasting --replicas 4 any sleep 90006");
         swarm.awaitRunning("lasting", 4);
         int there = Swarm.processes(worker, "sleep 90006");
@@ -33,6 +35,7 @@ class RecoveryIT {
         Swarm.eventually(
                 "the loss is seen", () -> survivor.skep("swarm status").out().contains("quorum is lost"));
         assertThat(survivor.skep("swarm status").out()).contains("swarm init --force-new-cluster");
+        assertThat(Swarm.table(survivor, "user ls", "Name", "Role")).containsExactly(List.of("ada", "admin"));
         Result refused = survivor.skep("config create lost /etc/hostname");
         assertThat(refused.status()).as(refused.out()).isEqualTo(1);
         assertThat(Swarm.processes(worker, "sleep 90006")).isEqualTo(there);

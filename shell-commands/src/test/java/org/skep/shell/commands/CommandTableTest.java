@@ -22,6 +22,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmBundles;
 import org.skep.control.Control;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.StrategyNames;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSwarm;
@@ -178,7 +179,10 @@ class CommandTableTest {
                                     type,
                                     service.getAttribute("scope"),
                                     property(root, "skep.command.name"),
-                                    property(root, "skep.requires").get(0)));
+                                    Permission.valueOf(
+                                                    property(root, "skep.needs").get(0))
+                                            .role()
+                                            .name()));
                 }
             }
         }

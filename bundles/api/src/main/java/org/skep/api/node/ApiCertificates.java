@@ -12,7 +12,7 @@ import javax.net.ssl.SSLContext;
 public interface ApiCertificates {
 
     /**
-     * For a server that trusts only what {@link #issue} has made.
+     * For a server that trusts only the certificates of this node's and the swarm's users.
      *
      * @param names host names and addresses by which clients know it
      */
@@ -20,6 +20,16 @@ public interface ApiCertificates {
 
     /** A new certificate for a user, whose name is its common name. It opens nothing by itself. */
     Issued issue(String user);
+
+    /** Makes later {@link #server} contexts work for the swarm's users, too. Both arguments are PEM; the key is not stored. */
+    default void trustSwarm(byte[] caCertificate, byte[] caKey) {
+        throw new UnsupportedOperationException("only this node's own certificates are supported");
+    }
+
+    /** Changes when earlier {@link #server} contexts are outdated. */
+    default long revision() {
+        return 0;
+    }
 
     /**
      * What a user needs.

@@ -34,6 +34,16 @@ public interface StateCipher {
     /** Does as {@link #open} for what is too large to be held: all of it is checked, and a part is decrypted when it is read. */
     Text read(ByteBuffer sealed, byte[] context);
 
+    /** Rises when the key is rotated. What an earlier key has sealed can still be opened, and should be sealed again. */
+    default int keyVersion() {
+        return 0;
+    }
+
+    /** Whether {@link #seal} made this with a key other than the current one. */
+    default boolean isOutdated(byte[] sealed, byte[] context) {
+        return false;
+    }
+
     /** What was sealed. */
     interface Text {
 

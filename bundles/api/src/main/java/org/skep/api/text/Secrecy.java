@@ -34,6 +34,12 @@ public final class Secrecy {
         return mask(words.stream().map(word -> maskRest(word).orElse(word)).collect(Collectors.joining(" ")));
     }
 
+    /** The first word of a command line, with stars in place of the rest. */
+    public static String withoutArguments(String command) {
+        String[] words = command.strip().split("\\s", 2);
+        return mask(words[0]) + (words.length > 1 ? " " + STARS : "");
+    }
+
     /** Values in the text end where a shell would end a word. */
     public static String mask(String text) {
         String rest = TOKEN.matcher(text).replaceAll("$1" + STARS);

@@ -7,6 +7,8 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -20,7 +22,8 @@ public final class TestCipher implements StateCipher {
     private static final int TAG_BITS = 128;
 
     private final SecureRandom random = new SecureRandom();
-    private final SecretKeySpec key;
+    private final int first;
+    private volatile int version;
 
     public TestCipher() {
         this(1);
@@ -28,7 +31,22 @@ public final class TestCipher implements StateCipher {
 
     /** @param key another number is another key */
     public TestCipher(int key) {
-        this.key = new SecretKeySpec(ByteBuffer.allocate(32).putInt(key).array(), "AES");
+        first = key;
+    }
+
+    /** Seals with the next key from now on; earlier keys still open. */
+    public void rotate() {
+        version = keyVersion() + 1;
+    }
+
+    @Override
+    public int keyVersion() {
+        return version;
+    }
+
+    @Override
+    public boolean isOutdated(byte[] sealed, byte[] context) {
+        return open(sealed, context, version).isEmpty();
     }
 
     @Override
@@ -36,7 +54,7 @@ public final class TestCipher implements StateCipher {
         byte[] nonce = new byte[NONCE];
         random.nextBytes(nonce);
         try {
-            byte[] sealed = cipher(Cipher.ENCRYPT_MODE, nonce, context).doFinal(plain);
+            byte[] sealed = cipher(Cipher.ENCRYPT_MODE, nonce, context, version).doFinal(plain);
             return ByteBuffer.allocate(NONCE + sealed.length)
                     .put(nonce)
                     .put(sealed)
@@ -51,11 +69,19 @@ public final class TestCipher implements StateCipher {
         if (sealed.length < NONCE) {
             throw damaged();
         }
+        return IntStream.rangeClosed(0, version)
+                .mapToObj(earlier -> open(sealed, context, earlier))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .orElseThrow(TestCipher::damaged);
+    }
+
+    private Optional<byte[]> open(byte[] sealed, byte[] context, int keyVersion) {
         try {
-            return cipher(Cipher.DECRYPT_MODE, Arrays.copyOf(sealed, NONCE), context)
-                    .doFinal(sealed, NONCE, sealed.length - NONCE);
+            return Optional.of(cipher(Cipher.DECRYPT_MODE, Arrays.copyOf(sealed, NONCE), context, keyVersion)
+                    .doFinal(sealed, NONCE, sealed.length - NONCE));
         } catch (GeneralSecurityException e) {
-            throw damaged();
+            return Optional.empty();
         }
     }
 
@@ -88,7 +114,9 @@ public final class TestCipher implements StateCipher {
         };
     }
 
-    private Cipher cipher(int mode, byte[] nonce, byte[] context) throws GeneralSecurityException {
+    private Cipher cipher(int mode, byte[] nonce, byte[] context, int keyVersion) throws GeneralSecurityException {
+        SecretKeySpec key = new SecretKeySpec(
+                ByteBuffer.allocate(32).putInt(first + keyVersion).array(), "AES");
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
         cipher.updateAAD(context);

@@ -1,5 +1,6 @@
 package org.skep.control.client;
 
+import java.io.IOException;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -8,10 +9,14 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.file.IoReasons;
 import org.skep.api.node.ManagerStart;
+import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
 import org.skep.control.Swarm;
+import org.skep.control.access.UserRules;
 import org.skep.control.neighbour.Neighbour;
+import org.skep.protocol.AccessFiles;
 
 /** The node that is asked, which passes questions on only as a manager. */
 @Component(service = AskedNode.class)
@@ -20,6 +25,7 @@ public final class AskedNode {
     private final Neighbour<SwarmMembership> membership = new Neighbour<>(() -> {});
     private final Neighbour<ManagerStart> manager = new Neighbour<>(() -> {});
     private final Neighbour<Swarm> swarm = new Neighbour<>(() -> {});
+    private volatile Optional<AccessFiles> files = Optional.empty();
 
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
@@ -55,6 +61,26 @@ public final class AskedNode {
 
     void unbindSwarm(Swarm service) {
         swarm.unbind(service);
+    }
+
+    @Reference
+    void bindConfig(NodeConfig config) {
+        files = Optional.of(new AccessFiles(config.stateDir()));
+    }
+
+    boolean hasLocalUser(String name) {
+        return name.equals(UserRules.LOCAL)
+                || files.filter(present -> present.hasLocalUser(name)).isPresent();
+    }
+
+    /** According to this node's copy of the swarm's users. */
+    boolean restrictsOperators() {
+        try {
+            return files.isPresent() && files.get().readSwarm().getRestrictOperators();
+        } catch (IOException e) {
+            throw SkepException.resource(
+                    "USERS_UNREADABLE", "cannot read " + files.get().swarmFile() + ": " + IoReasons.of(e), "", e);
+        }
     }
 
     /** Its ID. */

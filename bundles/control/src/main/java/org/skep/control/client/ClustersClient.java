@@ -57,11 +57,24 @@ record ClustersClient(Api api) implements Clusters {
     }
 
     @Override
+    public void updateAndRotateRoot(long version, ClusterSpec spec, Optional<Signer> signer, long count) {
+        api.ask(leader -> leader.updateCluster(UpdateClusterRequest.newBuilder()
+                .setVersion(Version.newBuilder().setIndex(version))
+                .setSpec(spec)
+                .setRotateRoot(rootRequest(signer, count))
+                .build()));
+    }
+
+    @Override
     public void rotateRoot(Optional<Signer> signer, long count) {
+        api.ask(leader -> leader.rotateRoot(rootRequest(signer, count)));
+    }
+
+    private static RotateRootRequest rootRequest(Optional<Signer> signer, long count) {
         RotateRootRequest.Builder request = RotateRootRequest.newBuilder().setForceRotate(count);
         signer.ifPresent(brought ->
                 request.getSignerBuilder().setCertificate(brought.certificate()).setKey(brought.key()));
-        api.ask(leader -> leader.rotateRoot(request.build()));
+        return request.build();
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.skep.control.Clusters;
 import org.skep.control.Configs;
 import org.skep.control.Control;
 import org.skep.control.Events;
+import org.skep.control.HostAccessGuard;
 import org.skep.control.Images;
 import org.skep.control.Logs;
 import org.skep.control.Networks;
@@ -22,9 +23,12 @@ import org.skep.control.Secrets;
 import org.skep.control.ServiceChanges;
 import org.skep.control.Services;
 import org.skep.control.Stacks;
+import org.skep.control.SwarmUsers;
 import org.skep.control.Tasks;
 import org.skep.control.Upgrades;
 import org.skep.control.Volumes;
+import org.skep.control.access.Principal;
+import org.skep.control.local.ExecEvents;
 import org.skep.control.local.LocalControl;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.rpc.LeaderChannels;
@@ -64,12 +68,12 @@ public final class ControlClient implements Control {
 
     @Override
     public Services services() {
-        return new ServicesClient(leader);
+        return new ServicesClient(leader());
     }
 
     @Override
     public Stacks stacks() {
-        return new StacksClient(leader);
+        return new StacksClient(leader());
     }
 
     /** As the leader first shows it, then in this manager's own copy: a change of leader goes unnoticed. */
@@ -80,47 +84,47 @@ public final class ControlClient implements Control {
 
     @Override
     public Tasks tasks() {
-        return new TasksClient(leader);
+        return new TasksClient(leader());
     }
 
     @Override
     public Nodes nodes() {
-        return new NodesClient(leader, node::id);
+        return new NodesClient(leader(), node::id);
     }
 
     @Override
     public Networks networks() {
-        return new NetworksClient(leader);
+        return new NetworksClient(leader());
     }
 
     @Override
     public Volumes volumes() {
-        return new VolumesClient(leader);
+        return new VolumesClient(leader());
     }
 
     @Override
     public Configs configs() {
-        return new ConfigsClient(leader);
+        return new ConfigsClient(leader());
     }
 
     @Override
     public Secrets secrets() {
-        return new SecretsClient(leader);
+        return new SecretsClient(leader());
     }
 
     @Override
     public Plugins plugins() {
-        return new PluginsClient(leader, jar -> local().plugins().share(jar));
+        return new PluginsClient(leader(), jar -> local().plugins().share(jar));
     }
 
     @Override
     public Upgrades upgrades() {
-        return new UpgradesClient(leader, () -> local().upgrades());
+        return new UpgradesClient(leader(), () -> local().upgrades());
     }
 
     @Override
     public Registries registries() {
-        return new RegistriesClient(leader);
+        return new RegistriesClient(leader());
     }
 
     @Override
@@ -130,27 +134,52 @@ public final class ControlClient implements Control {
 
     @Override
     public Logs logs() {
-        return new LogsClient(leader);
+        return new LogsClient(leader());
     }
 
     @Override
     public Reach reach() {
-        return new ReachClient(leader);
+        Optional<Principal> caller = Principal.current();
+        return new ReachClient(leader(), call -> caller.ifPresent(user -> local.authorizeForOlderLeader(user, call)));
     }
 
     @Override
     public Clusters clusters() {
-        return new ClustersClient(leader);
+        return new ClustersClient(leader());
     }
 
     @Override
     public Backups backups() {
-        return new BackupsClient(leader, node::id);
+        return new BackupsClient(leader(), node::id);
     }
 
     @Override
     public Events events() {
-        return (since, until, sink) -> local().events().follow(since, until, sink);
+        Optional<Principal> caller = Principal.current();
+        return (since, until, sink) -> local().events()
+                .follow(
+                        since,
+                        until,
+                        event -> sink.accept(caller.map(user -> ExecEvents.visibleTo(user, event))
+                                .orElse(event)));
+    }
+
+    @Override
+    public SwarmUsers users() {
+        Api api = leader();
+        return change -> api.ask(stub -> stub.changeUser(change));
+    }
+
+    @Override
+    public HostAccessGuard hostAccess() {
+        return local.hostAccess(node::restrictsOperators);
+    }
+
+    /** On behalf of the current principal. */
+    private Api leader() {
+        return Principal.current()
+                .map(caller -> new Api(leader.stub().withInterceptors(new CallerInterceptor(caller, node, local))))
+                .orElse(leader);
     }
 
     @Override

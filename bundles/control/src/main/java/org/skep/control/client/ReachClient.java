@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Reach;
@@ -25,11 +26,12 @@ import org.skep.rpc.Exchange;
 import org.skep.rpc.RemoteErrors;
 
 /** Tasks, reached through the leader. A command ends with the leader that it was begun through. */
-record ReachClient(Api api) implements Reach {
+record ReachClient(Api api, Consumer<ExecCall> precheck) implements Reach {
 
     @Override
     public int exec(ExecStart start, Requester by, Console console) throws InterruptedException {
         ExecCall call = ExecCall.newBuilder().setStart(start).setBy(by).build();
+        precheck.accept(call);
         Inbox<ExecAnswer> from = new Inbox<>();
         Intake<ExecMessage> to =
                 Exchange.call(api.stub().getChannel(), ControlGrpc.getExecMethod(), CallOptions.DEFAULT, from);

@@ -12,6 +12,7 @@ final class ClusterSecrets {
         Cluster.Builder open = cluster.toBuilder()
                 .clearNetworkBootstrapKeys()
                 .clearUnlockKeys()
+                .clearAccess()
                 .setSpec(strip(cluster.getSpec()));
         open.getRootCaBuilder().clearCaKey().clearJoinTokens();
         if (cluster.getRootCa().hasRootRotation()) {

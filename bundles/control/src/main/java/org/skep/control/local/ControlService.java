@@ -1,6 +1,7 @@
 package org.skep.control.local;
 
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import org.osgi.service.component.annotations.Activate;
@@ -45,6 +46,6 @@ public final class ControlService implements BindableService {
                 ControlGrpc.getReadLogsMethod(),
                 (request, answer) -> logs.start(request, (ServerCallStreamObserver<ReadLogsMessage>) answer));
         methods.talk(ControlGrpc.getExecMethod(), execs::begin);
-        return methods.definition();
+        return ServerInterceptors.intercept(methods.definition(), new Authorization.Interceptor());
     }
 }

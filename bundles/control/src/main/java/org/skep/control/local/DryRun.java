@@ -20,13 +20,12 @@ final class DryRun extends RuntimeException {
     /** @param dry whether nothing is to be written */
     static List<StackChange> update(
             ManagerStore store, boolean dry, Function<Transaction, List<StackChange>> decision) {
+        if (!dry) {
+            return store.update(decision);
+        }
         try {
-            return store.update(tx -> {
-                List<StackChange> changes = decision.apply(tx);
-                if (dry) {
-                    throw new DryRun(changes);
-                }
-                return changes;
+            return store.rehearse(tx -> {
+                throw new DryRun(decision.apply(tx));
             });
         } catch (DryRun e) {
             return e.changes;

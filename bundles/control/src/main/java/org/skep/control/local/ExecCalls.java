@@ -1,5 +1,6 @@
 package org.skep.control.local;
 
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Set;
@@ -35,7 +36,8 @@ final class ExecCalls {
     }
 
     StreamObserver<ExecMessage> begin(StreamObserver<ExecAnswer> answers) {
-        return Exchange.serve(answers, Run::new);
+        Context call = Context.current();
+        return Exchange.serve(answers, user -> new Run(user, call));
     }
 
     /** Returns when no command is left, unless one does not end. */
@@ -52,10 +54,12 @@ final class ExecCalls {
     /** One command: the first message says which, the others are its input. */
     private final class Run implements Intake<ExecMessage>, Reach.Console {
         private final Intake<ExecAnswer> user;
+        private final Context context;
         private final CompletableFuture<Reach.Input> input = new CompletableFuture<>();
         private volatile Thread thread;
 
-        Run(Intake<ExecAnswer> user) {
+        Run(Intake<ExecAnswer> user, Context context) {
+            this.context = context;
             this.user = user;
         }
 
@@ -71,7 +75,7 @@ final class ExecCalls {
         }
 
         private void start(ExecCall call) {
-            thread = new Thread(() -> run(call), "skep-control-exec-" + number.incrementAndGet());
+            thread = new Thread(context.fork().wrap(() -> run(call)), "skep-control-exec-" + number.incrementAndGet());
             thread.setDaemon(true);
             running.add(thread);
             thread.start();

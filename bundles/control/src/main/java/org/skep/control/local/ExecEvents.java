@@ -6,13 +6,28 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.skep.api.text.Secrecy;
 import org.skep.control.Events.Event;
+import org.skep.control.access.Permission;
+import org.skep.control.access.Principal;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.revision.Requester;
 
 /** What is told of a command that someone runs inside a task. */
-record ExecEvents(Task task, ExecStart command, Requester by) {
+public record ExecEvents(Task task, ExecStart command, Requester by) {
+
+    private static final String COMMAND = "command";
+
+    /** Arguments may contain passwords in any form, so a viewer sees only the program. */
+    public static Event visibleTo(Principal user, Event event) {
+        String command = event.attributes().get(COMMAND);
+        if (command == null || user.has(Permission.EXEC)) {
+            return event;
+        }
+        Map<String, String> attributes = new TreeMap<>(event.attributes());
+        attributes.put(COMMAND, Secrecy.withoutArguments(command));
+        return new Event(event.time(), event.type(), event.action(), event.id(), attributes);
+    }
 
     Event started(Instant now) {
         return event(now, "exec_start", attributes());
@@ -34,7 +49,7 @@ record ExecEvents(Task task, ExecStart command, Requester by) {
         attributes.put("name", TaskNames.full(task));
         attributes.put("service", task.getServiceAnnotations().getName());
         attributes.put("node", task.getNodeId());
-        attributes.put("command", Secrecy.mask(command.getCommandList()));
+        attributes.put(COMMAND, Secrecy.mask(command.getCommandList()));
         attributes.put("user", by.getUser());
         attributes.put("origin", by.getOrigin());
         return attributes;

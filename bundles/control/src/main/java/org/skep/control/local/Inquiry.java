@@ -37,8 +37,12 @@ record Inquiry<A>(
 
     /** @return an answer for each node, by ID */
     Map<String, A> of(List<Node> nodes) {
+        return of(nodes, PATIENCE);
+    }
+
+    Map<String, A> of(List<Node> nodes, Duration timeout) {
         Map<String, A> answers = new HashMap<>();
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         for (int from = 0; from < nodes.size(); from += AT_ONCE) {
             answers.putAll(some(nodes.subList(from, Math.min(from + AT_ONCE, nodes.size())), deadline));
         }

@@ -52,7 +52,12 @@ public final class LocalClusters {
 
     void offer(Methods api) {
         api.one(ControlGrpc.getGetClusterMethod(), q -> get());
-        api.one(ControlGrpc.getUpdateClusterMethod(), q -> update(q.getVersion().getIndex(), q.getSpec()));
+        api.one(
+                ControlGrpc.getUpdateClusterMethod(),
+                q -> update(
+                        q.getVersion().getIndex(),
+                        q.getSpec(),
+                        cluster -> q.hasRotateRoot() ? withRoot(cluster, q.getRotateRoot()) : cluster));
         api.one(ControlGrpc.getGetJoinTokenMethod(), q -> joinToken(q.getRole(), q.getRotate()));
         api.one(ControlGrpc.getGetUnlockKeyMethod(), q -> org.skep.protocol.control.UnlockKey.newBuilder()
                 .setKey(unlockKey(q.getRotate()))
@@ -70,12 +75,16 @@ public final class LocalClusters {
     }
 
     public Cluster update(long version, ClusterSpec spec) {
+        return update(version, spec, UnaryOperator.identity());
+    }
+
+    private Cluster update(long version, ClusterSpec spec, UnaryOperator<Cluster> then) {
         change(cluster -> {
             if (cluster.getMeta().getVersion().getIndex() != version) {
                 throw ControlErrors.outOfSequence(
                         "cluster", cluster.getSpec().getAnnotations().getName());
             }
-            return ClusterChange.apply(cluster, spec);
+            return then.apply(ClusterChange.apply(cluster, spec));
         });
         return ClusterSecrets.strip(cluster(store.known()));
     }
@@ -158,13 +167,15 @@ public final class LocalClusters {
     }
 
     public void rotateRoot(RotateRootRequest request) {
-        change(cluster -> {
-            Cluster.Builder changed = cluster.toBuilder().setRootCa(rotated(cluster.getRootCa(), request));
-            if (request.getForceRotate() != 0) {
-                changed.getSpecBuilder().getCaConfigBuilder().setForceRotate(request.getForceRotate());
-            }
-            return changed.build();
-        });
+        change(cluster -> withRoot(cluster, request));
+    }
+
+    private Cluster withRoot(Cluster cluster, RotateRootRequest request) {
+        Cluster.Builder changed = cluster.toBuilder().setRootCa(rotated(cluster.getRootCa(), request));
+        if (request.getForceRotate() != 0) {
+            changed.getSpecBuilder().getCaConfigBuilder().setForceRotate(request.getForceRotate());
+        }
+        return changed.build();
     }
 
     private RootCA rotated(RootCA root, RotateRootRequest request) {

@@ -1,10 +1,14 @@
 package org.skep.control.local;
 
 import com.google.protobuf.Message;
+import java.time.Clock;
+import java.util.function.BooleanSupplier;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.control.Control.Copy;
+import org.skep.control.HostAccessGuard;
+import org.skep.control.access.Principal;
 import org.skep.store.Store;
 
 /** What this manager answers by itself: what asks for a leader is refused with {@code NO_LEADER} where another leads. */
@@ -92,6 +96,7 @@ public final class LocalControl {
         clusters.offer(api);
         rebalancing.offer(api);
         backups.offer(api);
+        new LocalUsers(store, reach, Clock.systemUTC()).offer(api);
     }
 
     LocalLogs logs() {
@@ -125,6 +130,20 @@ public final class LocalControl {
     /** Refuses a request that not all managers would understand. */
     public void requireKnown(Message request) {
         store.present().ifPresent(present -> new NewFeatures(present.view()).check(request));
+    }
+
+    /** Refuses a request that an older leader would carry out without authorizing it. */
+    public void authorizeForOlderLeader(Principal caller, Message request) {
+        store.present().ifPresent(present -> new OlderLeaderCheck(present.view(), caller).check(request));
+    }
+
+    /** @param workerCopy whether operators are restricted, for a node that has no store */
+    public HostAccessGuard hostAccess(BooleanSupplier workerCopy) {
+        return new LocalHostAccess(store, Principal.current(), () -> store.present()
+                .map(Store::view)
+                .filter(view -> view.cluster().isPresent())
+                .map(view -> new HostAccessRules(view).restricted())
+                .orElseGet(workerCopy::getAsBoolean));
     }
 
     public Copy copy() {

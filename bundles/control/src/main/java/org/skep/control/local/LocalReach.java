@@ -17,6 +17,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Reach;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
@@ -27,6 +28,7 @@ import org.skep.protocol.reach.ExecPlace;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.Problem;
+import org.skep.protocol.reach.ProcessList;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.reach.Usage;
@@ -83,12 +85,21 @@ public final class LocalReach {
         api.one(ControlGrpc.getGetUsageMethod(), q -> UsageList.newBuilder()
                 .addAllTasks(usage(q.getTaskIdsList()))
                 .build());
-        api.one(ControlGrpc.getGetProcessesMethod(), q -> new TaskProcesses(running(store.view(), q.getTaskId()))
-                .ask(store.view(), broker(), q.getOptions()));
+        api.one(ControlGrpc.getGetProcessesMethod(), q -> processes(q.getTaskId(), q.getOptions()));
         api.list(
                 ControlGrpc.getCheckNetworkMethod(),
                 q -> new NetworkCheck(store.view(), broker()).of(q.getReference()),
                 part -> NetworkPathList.newBuilder().addAllPaths(part).build());
+    }
+
+    private ProcessList processes(String task, String options) {
+        View view = store.view();
+        if (!options.isEmpty()) {
+            // ps runs as root and can print the environment of a process.
+            Authorization.current()
+                    .ifPresent(call -> call.check(view).require(Permission.EXEC, () -> "passing options to ps"));
+        }
+        return new TaskProcesses(running(view, task)).ask(view, broker(), options);
     }
 
     ReachBroker broker() {
@@ -102,6 +113,7 @@ public final class LocalReach {
     public int exec(ExecStart start, Requester by, Reach.Console console) throws InterruptedException {
         View view = store.view();
         Task task = start.getAttach() ? LocalTasks.find(view, start.getTaskId()) : running(view, start.getTaskId());
+        Authorization.current().ifPresent(call -> new HostAccessRules(view).checkTask(call.check(view), task));
         ExecStart command = start.toBuilder().setTaskId(task.getId()).build();
         Inbox<FromNode> answers = new Inbox<>();
         Intake<ToNode> node = broker().ask(

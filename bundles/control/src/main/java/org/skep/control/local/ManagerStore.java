@@ -12,6 +12,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmMembership;
+import org.skep.control.access.Permission;
 import org.skep.control.neighbour.Managers;
 import org.skep.control.neighbour.Neighbour;
 import org.skep.control.neighbour.News;
@@ -112,7 +113,9 @@ public final class ManagerStore {
         membership();
         // Whoever takes part no more, or not yet, has an old copy.
         barrier.pass(consensus().orElseThrow(ManagerStore::elsewhere));
-        return present().orElseThrow(ManagerStore::elsewhere).view();
+        View view = present().orElseThrow(ManagerStore::elsewhere).view();
+        Authorization.current().ifPresent(call -> call.check(view));
+        return view;
     }
 
     /** What this manager knows, however old; after a change of its own, that is in it. */
@@ -146,8 +149,25 @@ public final class ManagerStore {
         }
     }
 
-    /** See {@link Store#update}. */
+    /** As {@link Store#update}; the current call is authorized inside the transaction. */
     <T> T update(Function<Transaction, T> decision) {
+        Optional<Authorization> call = Authorization.current();
+        return write(tx -> decision.apply(call.map(present -> present.check(tx))
+                .filter(caller -> !caller.has(Permission.HOST_ACCESS))
+                .<Transaction>map(caller -> new OperatorTransaction(tx, caller))
+                .orElse(tx)));
+    }
+
+    /** For a decision that ends with an exception and writes nothing. Operators may compare what they may not deploy. */
+    <T> T rehearse(Function<Transaction, T> decision) {
+        Optional<Authorization> call = Authorization.current();
+        return write(tx -> {
+            call.ifPresent(present -> present.check(tx));
+            return decision.apply(tx);
+        });
+    }
+
+    private <T> T write(Function<Transaction, T> decision) {
         long deadline = System.nanoTime() + HANDOVER.toNanos();
         while (true) {
             Store target = writable();

@@ -121,7 +121,10 @@ public final class DockerApi implements HttpHandler {
         boolean changes = !READS.contains(exchange.method());
         Headed headed = new Headed(exchange, headers, changes ? recent::changed : () -> {});
         try {
-            answer(headed);
+            headed.principal().<Void, IOException>run(() -> {
+                answer(headed);
+                return null;
+            });
         } catch (SkepException e) {
             refuse(headed, e);
         } catch (InterruptedException e) {

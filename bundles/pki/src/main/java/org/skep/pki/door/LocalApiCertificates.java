@@ -12,6 +12,7 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -32,11 +33,14 @@ import org.skep.api.node.NodeConfig;
 import org.skep.pki.x509.Authority;
 import org.skep.pki.x509.KeyRules;
 import org.skep.pki.x509.Pem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** An authority in {@code api/} of the state directory, made when it is first needed. */
 @Component
 public final class LocalApiCertificates implements ApiCertificates {
 
+    private static final Logger LOG = LoggerFactory.getLogger(LocalApiCertificates.class);
     private static final String NAME = "skep-api";
     private static final Duration USER_LIFE = Duration.ofDays(365);
 
@@ -47,7 +51,9 @@ public final class LocalApiCertificates implements ApiCertificates {
 
     private final Path certificate;
     private final Path key;
+    private final Path swarmFile;
     private final Clock clock;
+    private long revision;
 
     @Activate
     public LocalApiCertificates(@Reference NodeConfig config) {
@@ -57,6 +63,7 @@ public final class LocalApiCertificates implements ApiCertificates {
     LocalApiCertificates(Path directory, Clock clock) {
         certificate = directory.resolve("ca.pem");
         key = directory.resolve("ca-key.pem");
+        swarmFile = directory.resolve("swarm.pem");
         this.clock = clock;
     }
 
@@ -73,12 +80,18 @@ public final class LocalApiCertificates implements ApiCertificates {
                     pair.getPublic(), NAME, alternatives, KeyPurposeId.id_kp_serverAuth, SERVER_LIFE, clock.instant());
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
-            store.setKeyEntry(NAME, pair.getPrivate(), NO_PASSWORD, new Certificate[] {own});
+            // With the cross-signed CA in the chain, clients that trust either CA accept the server.
+            List<X509Certificate> swarm = swarmChain(authority.certificate());
+            Certificate[] chain = swarm.isEmpty() ? new Certificate[] {own} : new Certificate[] {own, swarm.get(0)};
+            store.setKeyEntry(NAME, pair.getPrivate(), NO_PASSWORD, chain);
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             keys.init(store, NO_PASSWORD);
             KeyStore trusted = KeyStore.getInstance("PKCS12");
             trusted.load(null, null);
             trusted.setCertificateEntry(NAME, authority.certificate());
+            if (!swarm.isEmpty()) {
+                trusted.setCertificateEntry("swarm", swarm.get(1));
+            }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(trusted);
             SSLContext context = SSLContext.getInstance("TLSv1.3");
@@ -90,12 +103,52 @@ public final class LocalApiCertificates implements ApiCertificates {
     }
 
     @Override
+    public synchronized void trustSwarm(byte[] caCertificate, byte[] caKey) {
+        try {
+            Authority swarm = Authority.of(caCertificate, caKey);
+            X509Certificate own = authority().certificate();
+            List<X509Certificate> present = swarmChain(own);
+            if (present.isEmpty() || !present.get(1).equals(swarm.certificate())) {
+                DurableFile.write(
+                        swarmFile, Pem.of(List.of(swarm.crossSign(own, clock.instant()), swarm.certificate())));
+                revision++;
+            }
+        } catch (GeneralSecurityException e) {
+            throw SkepException.resource(
+                    "API_KEYS_DAMAGED", "the CA of the swarm's users cannot be used: " + e.getMessage(), "", e);
+        } catch (IOException e) {
+            throw SkepException.resource(
+                    "API_KEYS_UNREADABLE", "cannot write " + swarmFile + ": " + IoReasons.of(e), "", e);
+        }
+    }
+
+    @Override
+    public synchronized long revision() {
+        return revision;
+    }
+
+    /** This node's CA as signed by the swarm's CA, then the swarm's CA; empty if the node has no such chain. */
+    private synchronized List<X509Certificate> swarmChain(X509Certificate own) {
+        try {
+            List<X509Certificate> chain =
+                    Files.exists(swarmFile) ? Pem.certificates(Files.readAllBytes(swarmFile)) : List.of();
+            return chain.size() == 2 && chain.get(0).getPublicKey().equals(own.getPublicKey()) ? chain : List.of();
+        } catch (IOException | GeneralSecurityException e) {
+            LOG.warn("{} is ignored until a manager sends the swarm's users again: {}", swarmFile, e.toString());
+            return List.of();
+        }
+    }
+
+    @Override
     public Issued issue(String user) {
-        Authority authority = authority();
+        return issue(authority(), user, clock.instant());
+    }
+
+    public static Issued issue(Authority authority, String user, Instant now) {
         KeyPair pair = KeyRules.generate();
         try {
-            X509Certificate own = authority.issue(
-                    pair.getPublic(), user, List.of(), KeyPurposeId.id_kp_clientAuth, USER_LIFE, clock.instant());
+            X509Certificate own =
+                    authority.issue(pair.getPublic(), user, List.of(), KeyPurposeId.id_kp_clientAuth, USER_LIFE, now);
             return new Issued(
                     own,
                     Map.of(

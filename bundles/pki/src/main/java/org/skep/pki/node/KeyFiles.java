@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A node's keys on disk, in two files. {@code roots.pem} has what the node trusts. {@code node.pem} has all that changes
- * together: the certificate chain, the private key sealed with the state key, and the state key, either open or locked
+ * together: the certificate chain, the private key and earlier state keys sealed with the state key, and the state key, either open or locked
  * with the unlock key. One file, because it is replaced as a whole: no crash leaves a certificate without its key, or a
  * key both open and locked.
  */
@@ -51,10 +51,13 @@ final class KeyFiles {
     private static final String SEALED_KEY = "SKEP SEALED PRIVATE KEY";
     private static final String STATE_KEY = "SKEP STATE KEY";
     private static final String LOCKED_STATE_KEY = "SKEP LOCKED STATE KEY";
+    private static final String EARLIER_KEY = "SKEP SEALED EARLIER STATE KEY";
     private static final String CHECKSUM = "SKEP CHECKSUM";
     private static final String VERSION = "Version";
     private static final byte[] PRIVATE_KEY_CONTEXT = "node private key".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] STATE_KEY_CONTEXT = "state key".getBytes(StandardCharsets.US_ASCII);
+
+    private static final byte[] EARLIER_KEY_CONTEXT = "earlier state key".getBytes(StandardCharsets.US_ASCII);
 
     private final Path directory;
 
@@ -65,7 +68,12 @@ final class KeyFiles {
 
     /** What {@code node.pem} says. */
     private record Content(
-            List<X509Certificate> chain, byte[] stateKey, boolean locked, long version, byte[] privateKey) {}
+            List<X509Certificate> chain,
+            byte[] stateKey,
+            boolean locked,
+            long version,
+            byte[] privateKey,
+            List<byte[]> earlierKeys) {}
 
     State state() {
         if (!Files.exists(file(NODE_FILE)) && !Files.exists(file(ROOTS_FILE))) {
@@ -105,7 +113,12 @@ final class KeyFiles {
             }
         }
         Credential credential = credential(content, stateKey);
-        return new OpenKeys(credential, stateKey, content.locked() ? unlock : Optional.empty(), content.version());
+        AesStateCipher cipher = new AesStateCipher(stateKey);
+        List<byte[]> earlier = content.earlierKeys().stream()
+                .map(key -> cipher.open(key, EARLIER_KEY_CONTEXT))
+                .toList();
+        return new OpenKeys(
+                credential, stateKey, earlier, content.locked() ? unlock : Optional.empty(), content.version());
     }
 
     private Credential credential(Content content, byte[] stateKey) {
@@ -160,7 +173,11 @@ final class KeyFiles {
                     stateKey.getContent(),
                     locked.isPresent(),
                     version(stateKey),
-                    sealed.get().getContent());
+                    sealed.get().getContent(),
+                    blocks.stream()
+                            .filter(block -> block.getType().equals(EARLIER_KEY))
+                            .map(PemObject::getContent)
+                            .toList());
         } catch (IOException | CertificateException | NumberFormatException e) {
             throw damaged(NODE_FILE, "it is not what this node has written");
         }
@@ -220,8 +237,10 @@ final class KeyFiles {
                         new AesStateCipher(lock.bytes()).seal(keys.stateKey(), STATE_KEY_CONTEXT)))
                 .orElseGet(() -> new PemObject(STATE_KEY, version, keys.stateKey())));
         byte[] privateKey = Pem.of(keys.credential().key());
-        blocks.add(
-                new PemObject(SEALED_KEY, new AesStateCipher(keys.stateKey()).seal(privateKey, PRIVATE_KEY_CONTEXT)));
+        AesStateCipher cipher = new AesStateCipher(keys.stateKey());
+        blocks.add(new PemObject(SEALED_KEY, cipher.seal(privateKey, PRIVATE_KEY_CONTEXT)));
+        keys.earlierKeys()
+                .forEach(key -> blocks.add(new PemObject(EARLIER_KEY, cipher.seal(key, EARLIER_KEY_CONTEXT))));
         blocks.add(new PemObject(CHECKSUM, sha256(Pem.text(blocks))));
         return Pem.text(blocks);
     }

@@ -27,6 +27,7 @@ final class KeyRing {
     // Read without the lock: who follows the credentials may ask.
     private volatile OpenKeys open;
     private LiveCredentials live;
+    private RotatingCipher cipher;
 
     /** Roots under which the present certificate does not hold; perhaps the next one does. Null for none. */
     private byte[] refusedRoots;
@@ -65,12 +66,14 @@ final class KeyRing {
     void show(OpenKeys keys) {
         close();
         LiveCredentials credentials = new LiveCredentials(keys.credential(), clock);
+        RotatingCipher opened = new RotatingCipher(keys);
         synchronized (this) {
             open = keys;
+            cipher = opened;
             live = credentials;
         }
         withdrawCredentials = services.register(NodeCredentials.class, credentials);
-        withdrawCipher = services.register(StateCipher.class, new AesStateCipher(keys.stateKey()));
+        withdrawCipher = services.register(StateCipher.class, opened);
     }
 
     /**
@@ -81,7 +84,7 @@ final class KeyRing {
      * @return false if the keys are others by now
      */
     boolean renewed(Credential base, Credential next) {
-        byte[] stateKey;
+        RotatingCipher present;
         boolean fresh;
         synchronized (this) {
             if (open == null || open.credential().certificate() != base.certificate()) {
@@ -89,11 +92,11 @@ final class KeyRing {
             }
             fresh = base.identity().manager() && !next.identity().manager();
             take(next, fresh);
-            stateKey = open.stateKey();
+            present = cipher;
         }
         if (fresh) {
             withdrawCipher.run();
-            withdrawCipher = services.register(StateCipher.class, new AesStateCipher(stateKey));
+            withdrawCipher = services.register(StateCipher.class, present);
         }
         return true;
     }
@@ -140,7 +143,7 @@ final class KeyRing {
         }
         boolean relocked = !open.lock().equals(lock);
         trust(roots);
-        change(new OpenKeys(open.credential(), open.stateKey(), lock, version));
+        change(open.lockedWith(lock, version));
         if (relocked) {
             LOG.info(
                     lock.isPresent()
@@ -152,13 +155,20 @@ final class KeyRing {
     /** What a new manager has learned of locking before it has the cluster object. */
     synchronized void lock(Optional<UnlockKey> lock, long version) {
         if (version > required().version()) {
-            change(new OpenKeys(open.credential(), open.stateKey(), lock, version));
+            change(open.lockedWith(lock, version));
         }
     }
 
     private void change(OpenKeys next) {
         files.write(next);
         Credential before = open.credential();
+        if (next.earlierKeys().size() > open.earlierKeys().size()) {
+            cipher.use(next);
+            LOG.info("the data key of this manager was rotated");
+        } else if (!Arrays.equals(next.stateKey(), open.stateKey())) {
+            // After a demotion: components that have not stopped yet keep the manager's key.
+            cipher = new RotatingCipher(next);
+        }
         open = next;
         if (before != next.credential()) {
             live.replace(next.credential());
@@ -177,6 +187,7 @@ final class KeyRing {
         synchronized (this) {
             open = null;
             live = null;
+            cipher = null;
             refusedRoots = null;
         }
     }

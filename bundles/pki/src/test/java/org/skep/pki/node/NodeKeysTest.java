@@ -458,4 +458,33 @@ final class NodeKeysTest {
                 .map(PemObject::getContent)
                 .toList();
     }
+
+    @Test
+    void aNewUnlockKeyRotatesTheDataKey(@TempDir Path own) {
+        KeyRig manager = new KeyRig(own);
+        manager.node.create(SwarmRig.FIRST, SwarmRig.CLUSTER, Duration.ofDays(90), Optional.empty());
+        StateCipher cipher = manager.service(StateCipher.class);
+        byte[] context = {};
+        byte[] oldest = cipher.seal(new byte[] {1}, context);
+        Optional<UnlockKey> lock = Optional.empty();
+
+        for (int version = 1; version <= 2; version++) {
+            AesStateCipher copied =
+                    new AesStateCipher(new KeyFiles(manager.keys).open(lock).stateKey());
+            lock = Optional.of(UnlockKey.random());
+            manager.lock(lock, version);
+
+            byte[] sealed = cipher.seal(new byte[] {2}, context);
+            assertThatThrownBy(() -> copied.open(sealed, context)).isInstanceOf(SkepException.class);
+            assertThat(cipher.isOutdated(sealed, context)).isFalse();
+        }
+        manager.lock(lock, 3);
+        manager.node.close();
+        manager.node.unlock(lock.orElseThrow().text());
+
+        StateCipher reopened = manager.service(StateCipher.class);
+        assertThat(reopened.keyVersion()).isEqualTo(2);
+        assertThat(reopened.isOutdated(oldest, context)).isTrue();
+        assertThat(reopened.open(oldest, context)).containsExactly(1);
+    }
 }

@@ -228,6 +228,15 @@ final class DiskLog implements Storage {
         snapshotGroup = group;
     }
 
+    /** True also if the log cannot be read: the snapshot that follows reports why. */
+    boolean hasOutdatedKey() {
+        try {
+            return log.hasOutdatedKey();
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
     long bytes() {
         return log.bytes();
     }

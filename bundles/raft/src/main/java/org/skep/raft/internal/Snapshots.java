@@ -45,7 +45,9 @@ final class Snapshots {
         return underWay == null
                 && state.index() >= next
                 && state.index() > log.snapshotIndex()
-                && (state.index() - log.snapshotIndex() >= entries.getAsLong() || log.bytes() >= left + BYTES);
+                && (state.index() - log.snapshotIndex() >= entries.getAsLong()
+                        || log.bytes() >= left + BYTES
+                        || log.hasOutdatedKey());
     }
 
     /**

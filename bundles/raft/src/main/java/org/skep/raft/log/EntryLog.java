@@ -37,6 +37,9 @@ public final class EntryLog implements Closeable {
     private volatile boolean complete;
     private HighWaterMark highWaterMark;
 
+    /** The last version of the key with which all files were found to be sealed. */
+    private int checkedKeyVersion;
+
     private EntryLog(
             Disk disk,
             Path directory,
@@ -306,7 +309,9 @@ public final class EntryLog implements Closeable {
      * @param index of the last entry it contains, which the log must have
      */
     public synchronized SnapshotDraft draft(long index) throws IOException {
-        LogRecord last = sealed(index).orElseThrow(() -> new IllegalArgumentException("no entry " + index));
+        // Sealed again, since the key may have been rotated.
+        LogRecord last =
+                seal.close(index, get(index).orElseThrow(() -> new IllegalArgumentException("no entry " + index)));
         return new SnapshotDraft(directory, SnapshotDraft.Origin.OWN, seal, index, last);
     }
 
@@ -339,6 +344,29 @@ public final class EntryLog implements Closeable {
             DurableFile.delete(old.file());
         }
         return true;
+    }
+
+    /**
+     * Whether a file holds something that is sealed with an earlier key. Snapshots replace such files. This matters after a
+     * rotation of the unlock key: the entry with the new unlock key is sealed with the old data key.
+     */
+    public synchronized boolean hasOutdatedKey() throws IOException {
+        int version = seal.keyVersion();
+        if (version == checkedKeyVersion) {
+            return false;
+        }
+        if (snapshotLast != null && seal.isOutdated(snapshotIndex, snapshotLast)) {
+            return true;
+        }
+        // Entries are sealed in order, so the oldest entry stands for all.
+        Segment oldest = segments.isEmpty() ? null : segments.get(0);
+        if (oldest != null
+                && oldest.contains(oldest.firstIndex())
+                && seal.isOutdated(oldest.firstIndex(), oldest.get(oldest.firstIndex()))) {
+            return true;
+        }
+        checkedKeyVersion = version;
+        return false;
     }
 
     /** The furthest that the log has been before it was cut back. */

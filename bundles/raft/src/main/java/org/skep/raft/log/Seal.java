@@ -57,6 +57,14 @@ final class Seal {
         return new LogRecord(sealed.term(), sealed.internal(), cipher.open(sealed.data(), context(index, sealed)));
     }
 
+    int keyVersion() {
+        return cipher.keyVersion();
+    }
+
+    boolean isOutdated(long index, LogRecord sealed) {
+        return cipher.isOutdated(sealed.data(), context(index, sealed));
+    }
+
     /** @param to where a snapshot goes, sealed */
     OutputStream closing(long index, OutputStream to) throws IOException {
         return cipher.sealing(to, context(index));

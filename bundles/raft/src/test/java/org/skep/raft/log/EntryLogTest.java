@@ -633,4 +633,26 @@ class EntryLogTest {
             assertThat(log.isComplete()).isTrue();
         }
     }
+
+    @Test
+    void snapshotsReplaceEverythingThatAnEarlierKeySealed() throws Exception {
+        TestCipher cipher = new TestCipher(1);
+        try (EntryLog log = EntryLog.open(directory(), 0, cipher)) {
+            append(log, 1, 2, 3);
+            assertThat(log.hasOutdatedKey()).isFalse();
+            cipher.rotate();
+            assertThat(log.hasOutdatedKey()).isTrue();
+
+            snapshot(log, 2, "two");
+            assertThat(log.hasOutdatedKey()).as("entry 3 keeps the old file").isTrue();
+            append(log, 4);
+            snapshot(log, 3, "three");
+            assertThat(log.hasOutdatedKey()).isFalse();
+        }
+        try (EntryLog log = EntryLog.open(directory(), 0, new TestCipher(2))) {
+            assertEntry(log, 3);
+            assertEntry(log, 4);
+            assertThat(log.snapshot().orElseThrow().size()).isEqualTo("three".length());
+        }
+    }
 }

@@ -8,11 +8,13 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.http.AnswerListener;
 import org.skep.http.Exchange;
 
-/** Keeps what was changed over HTTP, whichever door it came through. Queries and bodies may hold secrets: not those. */
+/** Records HTTP requests that change something or are refused. Queries and bodies may contain secrets and are left out. */
 @Component
 public final class ApiAudit implements AnswerListener {
 
     private static final Set<String> HARMLESS = Set.of("GET", "HEAD", "OPTIONS");
+
+    private static final int FORBIDDEN = 403;
 
     private final Audit audit;
 
@@ -23,7 +25,7 @@ public final class ApiAudit implements AnswerListener {
 
     @Override
     public void answered(Exchange exchange, int status, Duration took) {
-        if (!HARMLESS.contains(exchange.method())) {
+        if (!HARMLESS.contains(exchange.method()) || status == FORBIDDEN) {
             audit.record(AuditEvent.request(
                     exchange.caller().user(),
                     exchange.caller().origin(),

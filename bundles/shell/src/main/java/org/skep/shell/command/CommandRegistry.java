@@ -19,6 +19,7 @@ import org.skep.api.command.Candidates;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Role;
 import org.skep.api.command.ShellCommand;
+import org.skep.control.access.Permission;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,7 @@ public final class CommandRegistry implements Commands {
     void addCommand(ComponentServiceObjects<ShellCommand> objects) {
         ServiceReference<ShellCommand> reference = objects.getServiceReference();
         List<String> names = strings(reference.getProperty("skep.command.name"));
-        Role role = role(reference.getProperty("skep.requires"));
+        Role role = role(reference);
         if (names.isEmpty()) {
             LOG.warn("{} has no @{} and cannot be called", describe(reference), CommandName.class.getSimpleName());
             return;
@@ -113,11 +114,15 @@ public final class CommandRegistry implements Commands {
         return property instanceof String[] several ? List.of(several) : List.of();
     }
 
-    private static Role role(Object property) {
+    /** A built-in command declares a permission, and a command of a plug-in declares a role. */
+    private static Role role(ServiceReference<?> command) {
         try {
-            return property instanceof String name ? Role.valueOf(name) : Role.ADMIN;
+            if (command.getProperty("skep.needs") instanceof String permission) {
+                return Permission.valueOf(permission).role();
+            }
+            return command.getProperty("skep.requires") instanceof String name ? Role.valueOf(name) : Role.ADMIN;
         } catch (IllegalArgumentException e) {
-            LOG.warn("unknown role {}: only an admin may run this command", property);
+            LOG.warn("only an admin may run {}: {}", describe(command), e.getMessage());
             return Role.ADMIN;
         }
     }

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.api.command.OptionsFirst;
+import org.skep.api.command.RunsProgram;
 import org.skep.api.text.Secrecy;
 import org.skep.shell.command.CommandModel;
 import org.skep.shell.command.Vocabulary;
@@ -105,6 +106,10 @@ final class Masking {
             Word word = words.get(i);
             String text = word.text();
             own &= !known.optionsFirst() || text.startsWith("-") || i == value;
+            if (!own && known.runsProgram()) {
+                hideArguments(words.subList(i + 1, words.size()), hidden);
+                return;
+            }
             int equals = text.indexOf('=');
             String name = equals > 0 ? text.substring(0, equals) : text;
             value = equals < 0 && known.valued().contains(name) ? i + 1 : value;
@@ -124,6 +129,18 @@ final class Masking {
         }
     }
 
+    /** @param command a program and its arguments */
+    private static void hideArguments(List<Word> command, Consumer<Range> hidden) {
+        int program = !command.isEmpty() && command.get(0).text().equals("--") ? 1 : 0;
+        for (int i = program; i < command.size(); i++) {
+            Word word = command.get(i);
+            String shown = i == program ? Secrecy.withoutArguments(word.text()) : Secrecy.STARS;
+            if (!shown.equals(word.text())) {
+                hidden.accept(new Range(word.start(), word.end(), shown));
+            }
+        }
+    }
+
     /**
      * What a command declares as secret.
      *
@@ -132,9 +149,15 @@ final class Masking {
      * @param references options that take the name of a secret
      * @param valued options that take the next word, if they come without a value
      * @param optionsFirst whether the words of another program follow the first one without a dash
+     * @param runsProgram see {@link RunsProgram}
      */
     record Secrets(
-            Set<String> options, boolean parameters, Set<String> references, Set<String> valued, boolean optionsFirst) {
+            Set<String> options,
+            boolean parameters,
+            Set<String> references,
+            Set<String> valued,
+            boolean optionsFirst,
+            boolean runsProgram) {
 
         private static final String REFERENCE = "--secret";
 
@@ -158,7 +181,8 @@ final class Masking {
                     model.hasSecretParameters(),
                     references,
                     valued,
-                    model.command().getClass().isAnnotationPresent(OptionsFirst.class));
+                    model.command().getClass().isAnnotationPresent(OptionsFirst.class),
+                    model.command().getClass().isAnnotationPresent(RunsProgram.class));
         }
     }
 

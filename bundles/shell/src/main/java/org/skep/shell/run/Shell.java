@@ -126,7 +126,7 @@ public final class Shell {
 
     private Result guarded(Pipeline pipeline, ShellSession session) throws InterruptedException {
         try {
-            int status = pipeline(pipeline, session);
+            int status = session.principal().<Integer, RuntimeException>run(() -> pipeline(pipeline, session));
             return new Result(status, status == 0 ? "ok" : "failed");
         } catch (WrongLine e) {
             renderer.error(e.getMessage(), session);
@@ -292,12 +292,7 @@ public final class Shell {
     }
 
     private static void requireRole(CommandEntry entry, ShellSession session) {
-        if (!session.role().includes(entry.role())) {
-            throw SkepException.user(
-                    "FORBIDDEN",
-                    "'" + entry.name() + "' needs the role " + ShellSession.roleName(entry.role()),
-                    session.user() + " is " + ShellSession.roleName(session.role()));
-        }
+        session.principal().require(entry.role(), () -> "'" + entry.name() + "'");
     }
 
     /** What {@code help} prints for these words. */

@@ -18,6 +18,8 @@ import org.skep.api.command.Session;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
 import org.skep.api.file.NamedFile;
+import org.skep.control.access.Permission;
+import org.skep.control.access.Principal;
 import org.skep.shell.audit.Audit;
 import org.skep.shell.audit.AuditEvent;
 import org.skep.shell.line.LineInput;
@@ -102,6 +104,10 @@ public final class ShellSession implements Session {
     @Override
     public String origin() {
         return identity.origin();
+    }
+
+    public Principal principal() {
+        return new Principal(identity.user(), identity.role());
     }
 
     /** Fingerprint of the key that opened the session. */
@@ -277,7 +283,7 @@ public final class ShellSession implements Session {
     }
 
     private void checkAdmin(String what, String hint) {
-        if (!role().includes(Role.ADMIN)) {
+        if (!principal().has(Permission.HOST_FILES)) {
             throw SkepException.user(
                     "FILE_FORBIDDEN",
                     what + " files of this host needs the role admin; you are " + roleName(role()),

@@ -29,7 +29,7 @@ import org.skep.shell.repl.Repl;
 import org.skep.shell.run.Shell;
 import org.skep.shell.session.Identity;
 import org.skep.shell.session.ShellSession;
-import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.NodeUsers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +39,7 @@ final class ChannelProgram implements Command {
     private static final Logger LOG = LoggerFactory.getLogger(ChannelProgram.class);
 
     private final Shell shell;
-    private final FileUsers users;
+    private final NodeUsers users;
     private final Audit audit;
     private final Path historyDirectory;
     private final Optional<String> line;
@@ -61,7 +61,7 @@ final class ChannelProgram implements Command {
      */
     ChannelProgram(
             Shell shell,
-            FileUsers users,
+            NodeUsers users,
             Audit audit,
             Path historyDirectory,
             Optional<String> line,
@@ -209,7 +209,7 @@ final class ChannelProgram implements Command {
             });
             return one(line.get(), connection);
         }
-        Path history = historyDirectory.resolve(identity.user());
+        Path history = historyDirectory.resolve(users.historyName(identity.user(), identity.key()));
         new Repl(shell, text -> busy(text, connection), terminal, session, history).run();
         return 0;
     }

@@ -16,6 +16,7 @@ import org.skep.shell.audit.Audit;
 import org.skep.shell.audit.AuditEvent;
 import org.skep.shell.session.Identity;
 import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.NodeUsers;
 
 /** Decides who comes in, and keeps a record of who came and who was turned away. */
 final class Door implements PublickeyAuthenticator, SessionListener {
@@ -26,12 +27,12 @@ final class Door implements PublickeyAuthenticator, SessionListener {
     private static final AttributeKey<Boolean> AT_THE_DOOR = new AttributeKey<>();
     private static final AttributeKey<Boolean> INSIDE = new AttributeKey<>();
 
-    private final FileUsers users;
+    private final NodeUsers users;
     private final PublicKey localKey;
     private final Audit audit;
 
     /** @param localKey of the daemon's own client */
-    Door(FileUsers users, PublicKey localKey, Audit audit) {
+    Door(NodeUsers users, PublicKey localKey, Audit audit) {
         this.users = users;
         this.localKey = localKey;
         this.audit = audit;
@@ -48,18 +49,17 @@ final class Door implements PublickeyAuthenticator, SessionListener {
     }
 
     /** Who is at the other end of a session that has been let in. */
-    static Identity identity(ServerSession session, FileUsers users) {
+    static Identity identity(ServerSession session, NodeUsers users) {
         String user = session.getUsername();
         String key = attribute(session, ACCEPTED);
         return new Identity(user, () -> role(user, key, users), origin(session), key);
     }
 
-    private static Role role(String user, String key, FileUsers users) {
+    private static Role role(String user, String key, NodeUsers users) {
         if (user.equals(FileUsers.LOCAL)) {
             return Role.ADMIN;
         }
-        return users.role(user)
-                .filter(role -> users.accepts(user, key))
+        return users.role(user, key)
                 .orElseThrow(() -> SkepException.user(
                         "USER_REMOVED", "user '" + user + "' may not use this node with this key", ""));
     }

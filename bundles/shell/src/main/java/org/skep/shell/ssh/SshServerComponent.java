@@ -30,6 +30,7 @@ import org.skep.shell.audit.Audit;
 import org.skep.shell.keys.KeyFiles;
 import org.skep.shell.run.Shell;
 import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.NodeUsers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +56,7 @@ public final class SshServerComponent {
             @Reference NodeConfig config,
             @Reference Daemon daemon,
             @Reference Shell shell,
-            @Reference FileUsers users,
+            @Reference NodeUsers users,
             @Reference Audit audit) {
         Path directory = config.stateDir().resolve("ssh");
         addressFile = directory.resolve("address");

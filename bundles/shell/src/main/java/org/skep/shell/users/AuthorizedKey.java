@@ -57,6 +57,10 @@ record AuthorizedKey(PublicKey publicKey, UserKey key) {
                 new AuthorizedKey(key, new UserKey(entry.getKeyType(), KeyUtils.getFingerPrint(key), comment)));
     }
 
+    static AuthorizedKey required(String text) {
+        return parse(text).orElseThrow(() -> invalid("there is no key in it", EXAMPLE));
+    }
+
     private static AuthorizedKeyEntry entry(String line) {
         try {
             AuthorizedKeyEntry entry = AuthorizedKeyEntry.parseAuthorizedKeyEntry(line);

@@ -6,22 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.sshd.common.config.keys.KeyUtils;
@@ -36,25 +28,27 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.file.TextException;
 import org.skep.api.file.TextLines;
 import org.skep.api.node.NodeConfig;
+import org.skep.control.access.UserRules;
+import org.skep.protocol.AccessFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Users as files: {@code users/NAME/role}, {@code users/NAME/authorized_keys}, and the fingerprints of certificates in
+ * The local users, as files: {@code users/NAME/role}, {@code users/NAME/authorized_keys}, and the fingerprints of certificates in
  * {@code users/NAME/certificates}. They can be edited by hand.
  */
 @Component(service = {Users.class, FileUsers.class})
 public final class FileUsers implements Users {
 
     /** The daemon's own client, who is no file. */
-    public static final String LOCAL = "local";
+    public static final String LOCAL = UserRules.LOCAL;
 
     private static final Logger LOG = LoggerFactory.getLogger(FileUsers.class);
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,31}");
+
     private static final String ROLE = "role";
     private static final String KEYS = "authorized_keys";
     private static final String CERTIFICATES = "certificates";
-    private static final String CERTIFICATE = "x509";
+    private static final String CERTIFICATE = UserRules.CERTIFICATE;
 
     private final Path directory;
     private final Path history;
@@ -74,6 +68,10 @@ public final class FileUsers implements Users {
         return new FileUsers(directory, directory.resolveSibling("history"));
     }
 
+    AccessFiles files() {
+        return new AccessFiles(directory.toAbsolutePath().getParent());
+    }
+
     @Override
     public List<User> list() {
         if (!Files.isDirectory(directory)) {
@@ -81,7 +79,7 @@ public final class FileUsers implements Users {
         }
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.map(path -> path.getFileName().toString())
-                    .filter(name -> NAME.matcher(name).matches())
+                    .filter(UserRules::isName)
                     .map(this::find)
                     .flatMap(Optional::stream)
                     .sorted(Comparator.comparing(User::name))
@@ -93,7 +91,7 @@ public final class FileUsers implements Users {
 
     /** The role of a user at this moment; empty for someone who is no user. */
     public Optional<Role> role(String name) {
-        if (!NAME.matcher(name).matches()) {
+        if (!UserRules.isName(name)) {
             return Optional.empty();
         }
         Path file = directory.resolve(name).resolve(ROLE);
@@ -128,14 +126,14 @@ public final class FileUsers implements Users {
 
     /** Whether this certificate is one that the user was given, and that was not taken away since. */
     public boolean accepts(String name, X509Certificate certificate) {
-        String fingerprint = fingerprint(certificate);
+        String fingerprint = UserRules.credential(certificate).getFingerprint();
         return role(name).isPresent()
                 && certificates(name).stream()
                         .anyMatch(known -> known.fingerprint().equals(fingerprint));
     }
 
     private Optional<User> find(String name) {
-        return role(name).map(role -> new User(name, role, allKeys(name)));
+        return role(name).map(role -> new User(name, role, allKeys(name), true));
     }
 
     private List<UserKey> allKeys(String name) {
@@ -166,15 +164,6 @@ public final class FileUsers implements Users {
                 .map(known -> known.fingerprint() + " " + known.comment() + "\n")
                 .collect(Collectors.joining());
         replace(directory.resolve(name).resolve(CERTIFICATES), lines);
-    }
-
-    private static String fingerprint(X509Certificate certificate) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
-            return "SHA256:" + Base64.getEncoder().withoutPadding().encodeToString(digest);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     private List<AuthorizedKey> keys(String name) {
@@ -216,18 +205,10 @@ public final class FileUsers implements Users {
     @Override
     public synchronized void add(String name, Role role) {
         Objects.requireNonNull(role);
-        if (name.equals(LOCAL)) {
-            throw SkepException.user("USER_NAME_TAKEN", "the name 'local' belongs to the daemon's own client", "");
-        }
-        if (!NAME.matcher(name).matches()) {
-            throw SkepException.user(
-                    "USER_NAME_INVALID",
-                    "'" + name + "' is not a user name",
-                    "letters, digits, '_', '.' and '-', at most 32, starting with a letter, digit or '_'");
-        }
+        UserRules.checkName(name);
         Path home = directory.resolve(name);
         if (Files.exists(home)) {
-            throw SkepException.user("USER_NAME_TAKEN", "user '" + name + "' exists already", "");
+            throw UserRules.exists(name);
         }
         Path half = null;
         try {
@@ -266,14 +247,9 @@ public final class FileUsers implements Users {
     @Override
     public synchronized UserKey addKey(String name, String line) {
         require(name);
-        AuthorizedKey added = AuthorizedKey.parse(line)
-                .orElseThrow(() -> SkepException.user(
-                        "KEY_INVALID", "there is no key in it", "give a line such as 'ssh-ed25519 AAAA... me@host'"));
+        AuthorizedKey added = AuthorizedKey.required(line);
         if (keys(name).stream().anyMatch(known -> KeyUtils.compareKeys(known.publicKey(), added.publicKey()))) {
-            throw SkepException.user(
-                    "KEY_EXISTS",
-                    "user '" + name + "' has the key " + added.key().fingerprint() + " already",
-                    "");
+            throw UserRules.keyExists(name, added.key().fingerprint());
         }
         List<String> lines = new ArrayList<>(lines(keyFile(name)));
         lines.add(line.strip());
@@ -284,10 +260,7 @@ public final class FileUsers implements Users {
     @Override
     public synchronized UserKey addCertificate(String name, X509Certificate certificate) {
         require(name);
-        UserKey added = new UserKey(
-                CERTIFICATE,
-                fingerprint(certificate),
-                "until " + LocalDate.ofInstant(certificate.getNotAfter().toInstant(), ZoneOffset.UTC));
+        UserKey added = UserKey.of(UserRules.credential(certificate));
         List<UserKey> all = new ArrayList<>(readCertificates(name));
         all.add(added);
         writeCertificates(name, all);
@@ -297,18 +270,7 @@ public final class FileUsers implements Users {
     @Override
     public synchronized void removeKey(String name, String wanted) {
         require(name);
-        // the same key may be there twice, by hand
-        Map<String, UserKey> matching = allKeys(name).stream()
-                .filter(key -> matches(key, wanted))
-                .collect(Collectors.toMap(UserKey::fingerprint, Function.identity(), (first, again) -> first));
-        if (matching.size() != 1) {
-            throw SkepException.user(
-                    matching.isEmpty() ? "KEY_UNKNOWN" : "KEY_AMBIGUOUS",
-                    "user '" + name + "' has " + (matching.isEmpty() ? "no key" : matching.size() + " keys") + " '"
-                            + wanted + "'",
-                    "name it by its fingerprint: see 'user key ls " + name + "'");
-        }
-        UserKey removed = matching.values().iterator().next();
+        UserKey removed = UserKey.select(allKeys(name), wanted, name);
         String fingerprint = removed.fingerprint();
         if (removed.type().equals(CERTIFICATE)) {
             List<UserKey> rest = readCertificates(name).stream()
@@ -323,12 +285,6 @@ public final class FileUsers implements Users {
         replace(keyFile(name), rest.isEmpty() ? "" : String.join("\n", rest) + "\n");
     }
 
-    private static boolean matches(UserKey key, String wanted) {
-        return key.fingerprint().equals(wanted)
-                || key.fingerprint().equals("SHA256:" + wanted)
-                || !wanted.isEmpty() && key.comment().equals(wanted);
-    }
-
     private static boolean holds(String line, String fingerprint) {
         try {
             return AuthorizedKey.parse(line)
@@ -341,7 +297,7 @@ public final class FileUsers implements Users {
 
     private void require(String name) {
         if (role(name).isEmpty()) {
-            throw SkepException.user("USER_UNKNOWN", "there is no user '" + name + "'", "see 'user ls'");
+            throw UserRules.unknown(name);
         }
     }
 

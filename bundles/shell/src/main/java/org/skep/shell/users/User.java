@@ -3,8 +3,12 @@ package org.skep.shell.users;
 import java.util.List;
 import org.skep.api.command.Role;
 
-/** One person or program that may log in. */
-public record User(String name, Role role, List<UserKey> keys) {
+/**
+ * A person or program that may log in.
+ *
+ * @param local whether the user exists only on this node, and not in the swarm
+ */
+public record User(String name, Role role, List<UserKey> keys, boolean local) {
 
     public User {
         keys = List.copyOf(keys);

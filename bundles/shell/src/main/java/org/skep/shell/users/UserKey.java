@@ -1,5 +1,12 @@
 package org.skep.shell.users;
 
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.skep.api.SkepException;
+import org.skep.protocol.access.UserCredential;
+
 /**
  * A public key or a certificate that opens a session.
  *
@@ -7,4 +14,50 @@ package org.skep.shell.users;
  * @param fingerprint {@code SHA256:...}
  * @param comment what follows the key in its line, often {@code user@host}; may be empty
  */
-public record UserKey(String type, String fingerprint, String comment) {}
+public record UserKey(String type, String fingerprint, String comment) {
+
+    /**
+     * @param line in the form of OpenSSH's {@code authorized_keys}
+     * @throws SkepException {@code KEY_INVALID}
+     */
+    public static UserKey parse(String line) {
+        return AuthorizedKey.required(line).key();
+    }
+
+    public static UserKey of(UserCredential stored) {
+        return new UserKey(stored.getType(), stored.getFingerprint(), stored.getComment());
+    }
+
+    public UserCredential stored() {
+        return UserCredential.newBuilder()
+                .setType(type)
+                .setFingerprint(fingerprint)
+                .setComment(comment)
+                .build();
+    }
+
+    /**
+     * @param wanted a fingerprint, or a comment that only one key has
+     * @throws SkepException {@code KEY_UNKNOWN} or {@code KEY_AMBIGUOUS}
+     */
+    public static UserKey select(List<UserKey> keys, String wanted, String user) {
+        // The same key may be listed twice.
+        Map<String, UserKey> matching = keys.stream()
+                .filter(key -> key.matches(wanted))
+                .collect(Collectors.toMap(UserKey::fingerprint, Function.identity(), (first, again) -> first));
+        if (matching.size() != 1) {
+            throw SkepException.user(
+                    matching.isEmpty() ? "KEY_UNKNOWN" : "KEY_AMBIGUOUS",
+                    "user '" + user + "' has " + (matching.isEmpty() ? "no key" : matching.size() + " keys") + " '"
+                            + wanted + "'",
+                    "name it by its fingerprint: see 'user key ls " + user + "'");
+        }
+        return matching.values().iterator().next();
+    }
+
+    private boolean matches(String wanted) {
+        return fingerprint.equals(wanted)
+                || fingerprint.equals("SHA256:" + wanted)
+                || (!wanted.isEmpty() && comment.equals(wanted));
+    }
+}

@@ -5,7 +5,7 @@ import java.util.List;
 import org.skep.api.command.Role;
 
 /**
- * The users of this node's shell. Changes hold for open sessions, too. Every method that changes something throws
+ * The local users of this node. Changes hold for open sessions, too. Every method that changes something throws
  * {@link org.skep.api.SkepException} with the reason if it cannot.
  */
 public interface Users {

@@ -28,6 +28,7 @@ import org.skep.api.command.Role;
 import org.skep.api.node.NodeConfig;
 import org.skep.shell.keys.KeyFiles;
 import org.skep.shell.run.Shell;
+import org.skep.shell.users.NodeUsers;
 import org.skep.shell.users.UserKey;
 
 /** Who is let in, to what, and how long. */
@@ -165,7 +166,8 @@ class SshDoorTest extends SshServerSetup {
     void aPortInUseStopsTheDaemonWithOneLine() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             NodeConfig config = config(taken.getLocalPort());
-            new SshServerComponent(config, failures::add, new Shell(commands, audit), users, audit).close();
+            new SshServerComponent(config, failures::add, new Shell(commands, audit), new NodeUsers(users), audit)
+                    .close();
             assertThat(failures)
                     .singleElement()
                     .asString()
@@ -178,7 +180,8 @@ class SshDoorTest extends SshServerSetup {
     void namesTheFileThatItCannotWrite() throws Exception {
         server.close();
         Files.createDirectories(state.resolve("ssh/address/in-the-way"));
-        server = new SshServerComponent(config(0), failures::add, new Shell(commands, audit), users, audit);
+        server = new SshServerComponent(
+                config(0), failures::add, new Shell(commands, audit), new NodeUsers(users), audit);
         assertThat(failures)
                 .singleElement()
                 .asString()

@@ -32,6 +32,7 @@ import org.skep.shell.audit.AuditLog;
 import org.skep.shell.keys.KeyFiles;
 import org.skep.shell.run.Shell;
 import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.NodeUsers;
 
 /** A server on a port of its own, and a client for it. */
 @Timeout(60)
@@ -53,7 +54,8 @@ abstract class SshServerSetup {
         NodeConfig config = config(0);
         audit = new AuditLog(config);
         users = new FileUsers(config);
-        server = new SshServerComponent(config, failures::add, new Shell(commands, audit), users, this::record);
+        server = new SshServerComponent(
+                config, failures::add, new Shell(commands, audit), new NodeUsers(users), this::record);
         client = SshClient.setUpDefaultClient();
         client.setServerKeyVerifier((session, address, key) -> true);
         client.start();

@@ -85,7 +85,7 @@ class FileUsersTest {
         users.add("anna", Role.OPERATOR);
         UserKey key = users.addKey("anna", line);
         assertThat(key.comment()).isEqualTo("anna@home");
-        assertThat(users.list()).containsExactly(new User("anna", Role.OPERATOR, List.of(key)));
+        assertThat(users.list()).containsExactly(new User("anna", Role.OPERATOR, List.of(key), true));
         assertThat(users.accepts("anna", pair.getPublic())).isTrue();
         assertThat(users.accepts("anna", generate("RSA", 2048).getPublic())).isFalse();
         assertThat(FileUsers.in(directory.resolve("users")).list()).isEqualTo(users.list());

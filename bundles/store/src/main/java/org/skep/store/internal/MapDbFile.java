@@ -92,6 +92,9 @@ public final class MapDbFile implements Persistence {
 
     private Map<String, byte[]> table;
     private long digest;
+
+    /** The version of the key with which all objects were written; after a start, the first version is assumed. */
+    private int keyVersion;
     /** What the file holds is what was last written to it. */
     private boolean sound;
 
@@ -239,8 +242,13 @@ public final class MapDbFile implements Persistence {
             scheduled = false;
         }
         try {
-            if (all || !sound || keys.size() > Math.max(FEW, state.tables().size() / 2)) {
+            int presentKey = cipher.keyVersion();
+            if (all
+                    || !sound
+                    || keyVersion != presentKey
+                    || keys.size() > Math.max(FEW, state.tables().size() / 2)) {
                 rewrite(state);
+                keyVersion = presentKey;
             } else {
                 update(state, keys);
             }

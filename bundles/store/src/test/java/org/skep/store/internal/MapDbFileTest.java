@@ -327,4 +327,22 @@ class MapDbFileTest {
         Files.writeString(file, "not a database");
         assertThat(reopened()).isSameAs(State.EMPTY);
     }
+
+    @Test
+    void theFirstWriteAfterAKeyRotationRewritesAllObjects() throws Exception {
+        State before = filled();
+        TestCipher cipher = new TestCipher(1);
+        MapDbFile rotated = new MapDbFile(file, NEVER, cipher, Duration.ofMinutes(1));
+        State loaded = rotated.load();
+        cipher.rotate();
+
+        rotated.changed(loaded, List.of());
+        rotated.close();
+
+        MapDbFile withNewKeyOnly = new MapDbFile(file, NEVER, new TestCipher(2), Duration.ofMinutes(1));
+        assertThat(withNewKeyOnly.load().configs().all())
+                .hasSameElementsAs(before.configs().all())
+                .isNotEmpty();
+        withNewKeyOnly.close();
+    }
 }

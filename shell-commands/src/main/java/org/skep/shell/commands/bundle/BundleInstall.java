@@ -6,10 +6,10 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.plugins.Plugins;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code bundle install FILE}: shows what will change, then does it. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("bundle install")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_PLUGINS)
 @Command(name = "install", description = "Install a bundle and start it")
 public final class BundleInstall implements ShellCommand {
 

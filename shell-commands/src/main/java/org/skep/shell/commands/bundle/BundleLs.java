@@ -10,10 +10,10 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.plugins.BundleInfo;
 import org.skep.plugins.Plugins;
 import picocli.CommandLine.Command;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 /** {@code bundle ls}. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("bundle ls")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "ls", description = "List the bundles of this node")
 public final class BundleLs implements ShellCommand {
 

@@ -6,10 +6,10 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.plugins.Plugins;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code bundle uninstall BUNDLE}. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("bundle uninstall")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_PLUGINS)
 @Command(name = "uninstall", description = "Remove a bundle")
 public final class BundleUninstall implements ShellCommand {
 

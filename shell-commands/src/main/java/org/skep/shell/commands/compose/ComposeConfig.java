@@ -6,12 +6,12 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.compose.ComposeReader.Joined;
 import org.skep.compose.Project;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.stack.ProjectProblems;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 /** {@code compose config}: the files of a project as one. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"compose config", "compose convert"})
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "config", description = "Show the compose files of a project as one, or what is wrong with them")
 public final class ComposeConfig implements ShellCommand {
 

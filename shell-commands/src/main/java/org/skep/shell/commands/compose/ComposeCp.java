@@ -13,15 +13,14 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.file.IoReasons;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Task;
-import org.skep.shell.commands.service.HostAccessRule;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,7 +29,7 @@ import picocli.CommandLine.Parameters;
 /** {@code compose cp}: copies files between this host and a container. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose cp")
-@Requires(Role.OPERATOR)
+@Needs(Permission.EXEC)
 @Command(name = "cp", description = "Copy files or folders between a service container and this host")
 public final class ComposeCp implements ShellCommand {
 
@@ -90,7 +89,9 @@ public final class ComposeCp implements ShellCommand {
         LocalContainers containers = new LocalContainers(new ProjectServices(control, project.name(session)), engines);
         Task task = containers.one(inside.service(), index);
         if (target.isPresent()) {
-            HostAccessRule.checkCommand(task.getId(), control, session);
+            control.hostAccess().modifyTask(task);
+        } else {
+            control.hostAccess().readFiles(task);
         }
         String container = LocalContainers.id(task);
         try {
@@ -127,7 +128,7 @@ public final class ComposeCp implements ShellCommand {
     }
 
     private static Path onHost(String path, Session session) {
-        if (!session.role().includes(Role.ADMIN)) {
+        if (!Permission.HOST_FILES.isGrantedTo(session.role())) {
             throw SkepException.user(
                     "FILE_FORBIDDEN",
                     "copying files of this host needs the role admin",

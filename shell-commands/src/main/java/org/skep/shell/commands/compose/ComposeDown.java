@@ -12,13 +12,13 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Service;
 import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.progress.Waiter;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 /** {@code compose down}: removes a project, with its volumes if that is wanted. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose down")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SERVICES)
 @Command(name = "down", description = "Stop and remove the services and networks of a project")
 public final class ComposeDown implements ShellCommand {
 

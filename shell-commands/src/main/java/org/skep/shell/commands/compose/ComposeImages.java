@@ -12,12 +12,12 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.NodeImages;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.value.ByteSize;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 /** {@code compose images}: what the containers of a project were made from. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose images")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "images", description = "List images used by the created containers")
 public final class ComposeImages implements ShellCommand {
 

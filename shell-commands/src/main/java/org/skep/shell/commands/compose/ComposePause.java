@@ -8,12 +8,12 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Task;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** {@code compose pause}: holds all processes of services where they are. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose pause")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SERVICES)
 @Command(name = "pause", description = "Hold all processes of services")
 public final class ComposePause implements ShellCommand {
 

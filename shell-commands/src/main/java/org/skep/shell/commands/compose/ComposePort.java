@@ -8,11 +8,11 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.Protocol;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** {@code compose port}: where a port of a container is published. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose port")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "port", description = "Print the public port for a port binding")
 public final class ComposePort implements ShellCommand {
 

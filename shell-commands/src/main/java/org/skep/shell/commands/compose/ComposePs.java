@@ -13,12 +13,12 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Task;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 /** {@code compose ps}: what runs of a project. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose ps")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "ps", description = "List the containers of a project")
 public final class ComposePs implements ShellCommand {
 

@@ -18,8 +18,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
+import org.skep.api.command.RunsProgram;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.ContainerLabels;
@@ -28,6 +27,8 @@ import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.control.standing.DeploymentStatus;
 import org.skep.control.standing.Goal;
 import org.skep.control.standing.Place;
@@ -59,8 +60,9 @@ import picocli.CommandLine.Parameters;
 /** {@code compose run}: runs a command once in a container of its own, made like those of a service. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose run")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SERVICES)
 @OptionsFirst
+@RunsProgram
 @Command(name = "run", description = "Run a one-off command as a service would, and show what it writes")
 public final class ComposeRun implements ShellCommand {
 

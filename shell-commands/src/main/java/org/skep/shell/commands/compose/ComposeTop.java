@@ -11,12 +11,12 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Task;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** {@code compose top}: what runs in the containers of a project. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose top")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "top", description = "Display the running processes")
 public final class ComposeTop implements ShellCommand {
 

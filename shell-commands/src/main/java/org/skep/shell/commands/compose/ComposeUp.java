@@ -17,8 +17,6 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.NodeContainers;
@@ -26,6 +24,8 @@ import org.skep.api.runtime.NodeImages;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.control.standing.DeploymentStatus;
 import org.skep.control.standing.DeploymentTracker;
 import org.skep.control.standing.Goal;
@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
 /** {@code compose up}: runs a project on this node, and shows what it writes until the user has seen enough. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose up")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SERVICES)
 @Command(name = "up", description = "Create and start the services of a project on this node")
 public final class ComposeUp implements ShellCommand {
 

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.runtime.ImageBuild;
 import org.skep.api.runtime.NodeImages;
@@ -19,7 +18,9 @@ import org.skep.compose.Declared;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.control.Control;
+import org.skep.control.HostAccessGuard;
 import org.skep.control.Images;
+import org.skep.control.access.Permission;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.VolumeSpec;
 
@@ -28,7 +29,7 @@ import org.skep.protocol.VolumeSpec;
  *
  * @param registries with the swarm's logins; empty where only the engine's host has some
  */
-record ProjectImages(NodeImages images, Optional<Images> registries, Session session) {
+record ProjectImages(NodeImages images, Optional<Images> registries, HostAccessGuard hostAccess, Session session) {
 
     /** Containers carry the ID of their image, so that they are replaced when a tag stands for another one. */
     static final String LABEL = "com.docker.compose.image";
@@ -39,6 +40,7 @@ record ProjectImages(NodeImages images, Optional<Images> registries, Session ses
                         .findFirst()
                         .orElseThrow(() -> SkepException.state("NO_ENGINE", "this host has no Docker Engine", "")),
                 registries(control),
+                control.hostAccess(),
                 session);
     }
 
@@ -174,7 +176,8 @@ record ProjectImages(NodeImages images, Optional<Images> registries, Session ses
 
     void build(String name, Service service, Wishes wishes) throws InterruptedException {
         ImageBuild build = build(service.build().orElseThrow(), image(service), wishes);
-        if (!build.remote() && !session.role().includes(Role.ADMIN)) {
+        hostAccess.buildImage(name);
+        if (!build.remote() && !Permission.HOST_FILES.isGrantedTo(session.role())) {
             throw SkepException.user(
                     "FILE_FORBIDDEN",
                     "building from files of this host needs the role admin",

@@ -18,13 +18,11 @@ import org.skep.control.standing.DeploymentTracker;
 import org.skep.control.standing.Goal;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Service;
-import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.service.Asking;
-import org.skep.shell.commands.service.HostAccessRule;
 import org.skep.shell.commands.stack.StackChanges;
 
 /** Brings a project to this node. */
@@ -40,9 +38,7 @@ record Rollout(Control control, List<NodeImages> engines, InstantSource clock, S
      */
     Project prepare(Project chosen, Optional<ProjectImages.Policy> policy) throws InterruptedException {
         checkVolumes(chosen);
-        chosen.services()
-                .values()
-                .forEach(service -> HostAccessRule.check(ServiceSpec.getDefaultInstance(), service.spec(), session));
+
         OneNode node = here();
         ProjectImages images = ProjectImages.of(engines, control, session);
         images.provide(chosen.services(), policy);
@@ -86,7 +82,6 @@ record Rollout(Control control, List<NodeImages> engines, InstantSource clock, S
     }
 
     List<StackChange> deploy(String name, StackSpec spec, boolean prune) {
-        HostAccessRule.checkStack(() -> control.stacks().rehearse(name, spec, prune), control, session);
         List<StackChange> changes = control.stacks().deploy(name, spec, prune, Asking.by(session));
         // What a one-off command writes must stay alone on standard output.
         StackChanges.steps(changes).forEach(session.err()::println);

@@ -8,11 +8,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ConfigSpec;
 import org.skep.shell.commands.content.TemplateDriver;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 /** {@code config create}: stores a small file for services. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("config create")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SECRETS)
 @Command(name = "create", description = "Create a config from a file or STDIN")
 public final class ConfigCreate implements ShellCommand {
 

@@ -8,11 +8,11 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.ConfigNames;
 import org.skep.shell.commands.content.VersionTable;
 import picocli.CommandLine.Command;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** {@code config history}: the versions of a config, and who uses which. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("config history")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "history", description = "List the versions of a config, the newest first")
 public final class ConfigHistory implements ShellCommand {
 

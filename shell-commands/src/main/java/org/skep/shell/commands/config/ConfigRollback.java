@@ -8,11 +8,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.ConfigNames;
 import org.skep.shell.commands.content.EarlierVersion;
 import org.skep.shell.commands.content.Rollout;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** {@code config rollback}: the content of an earlier version, for all services that use the config. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("config rollback")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SECRETS)
 @Command(name = "rollback", description = "Go back to an earlier content of a config")
 public final class ConfigRollback implements ShellCommand {
 

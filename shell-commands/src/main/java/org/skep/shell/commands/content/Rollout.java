@@ -13,7 +13,6 @@ import org.skep.protocol.Service;
 import org.skep.protocol.control.ContentUpdate;
 import org.skep.shell.commands.Attempts;
 import org.skep.shell.commands.progress.Convergence;
-import org.skep.shell.commands.service.HostAccessRule;
 import org.skep.shell.commands.service.Waiting;
 import picocli.CommandLine.Mixin;
 
@@ -33,7 +32,6 @@ public final class Rollout {
             throws InterruptedException {
         Done done = Attempts.untilInSequence(() -> {
             Versioned present = look.get();
-            HostAccessRule.checkContent(present.noun(), present.name(), control, session);
             return new Done(present, change.make(present));
         });
         session.out().println(done.line());

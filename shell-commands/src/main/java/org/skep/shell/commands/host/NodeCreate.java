@@ -9,13 +9,13 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Clusters;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.NodeRole;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** {@code node create}: makes nodes of hosts that have only Linux and SSH. What is there already stays, so a second run repairs. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("node create")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_NODES)
 @Command(name = "create", description = "Bring Skep to hosts over SSH, and have them join; a second run repairs")
 public final class NodeCreate implements ShellCommand {
 

@@ -11,19 +11,19 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.file.IoReasons;
 import org.skep.api.node.NodeConfig;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.users.FileUsers;
 import picocli.CommandLine.Command;
 
 /** {@code context}: the same way in for docker as the one that this line took. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("context")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "context", description = "Print the line that makes this node a context of the docker CLI")
 public final class DockerContext implements ShellCommand {
 

@@ -12,14 +12,14 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.network.HostNetworking;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.FormatOption;
 import org.skep.shell.commands.Sheet;
 import picocli.CommandLine.Command;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
 /** {@code info}: what this node is, and its place in a swarm. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("info")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "info", description = "Display system-wide information")
 public final class Info implements ShellCommand {
 

@@ -18,12 +18,12 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.Events;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.listing.FilterKeys;
 import org.skep.shell.commands.listing.FilterOption;
 import org.skep.shell.commands.listing.Texts;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 /** {@code events}: what happens to the swarm's objects, as it happens. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("events")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "events", description = "Get real time events from the swarm")
 public final class SwarmEvents implements ShellCommand {
 

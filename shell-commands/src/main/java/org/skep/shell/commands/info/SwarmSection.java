@@ -88,7 +88,8 @@ record SwarmSection(Swarm.Status status, Optional<Cluster> cluster, List<Node> n
                                 Ages.words(Times.duration(spec.getCaConfig().getNodeCertExpiry())))
                         .field("Force Rotate", spec.getCaConfig().getForceRotate()))
                 .field("Autolock Managers", spec.getEncryptionConfig().getAutoLockManagers())
-                .field("Root Rotation In Progress", present.getRootCa().hasRootRotation());
+                .field("Root Rotation In Progress", present.getRootCa().hasRootRotation())
+                .field("Restrict Operators", spec.getRestrictOperators());
     }
 
     private static String number(int value) {

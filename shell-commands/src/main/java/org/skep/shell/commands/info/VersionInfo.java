@@ -8,12 +8,12 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Swarm;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.FormatOption;
 import org.skep.shell.commands.Sheet;
 import picocli.CommandLine.Command;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 /** {@code version}: of the shell that answers and of the node it runs on, which are one. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"version", "compose version"})
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "version", description = "Show the version information")
 public final class VersionInfo implements ShellCommand {
 

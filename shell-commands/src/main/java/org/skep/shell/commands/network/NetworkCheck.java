@@ -14,11 +14,11 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
 import org.skep.protocol.reach.NetworkPath;
 import org.skep.shell.commands.completion.NetworkNames;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 /** {@code network check}: how hosts reach each other on a network, and what is likely to be in the way. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("network check")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "check", description = "Check how the hosts of a network that spans the swarm reach each other")
 public final class NetworkCheck implements ShellCommand {
 

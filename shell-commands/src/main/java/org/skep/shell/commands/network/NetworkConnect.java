@@ -12,13 +12,13 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.control.Control;
 import org.skep.control.NetworkDescriptions;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.docker.json.NetworkTree;
 import org.skep.protocol.Network;
 import org.skep.shell.commands.completion.ContainerNames;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
 /** {@code network connect}: puts a container of this host on a network. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("network connect")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_NETWORKS)
 @Command(name = "connect", description = "Connect a container of this host to a network")
 public final class NetworkConnect implements ShellCommand {
 

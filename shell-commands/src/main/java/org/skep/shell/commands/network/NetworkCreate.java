@@ -9,13 +9,13 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.control.Control;
 import org.skep.control.NetworkDescriptions;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Cidr;
 import org.skep.protocol.IPAMConfig;
 import org.skep.protocol.IPAMOptions;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
 /** {@code network create}: a network that services can attach to. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("network create")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_NETWORKS)
 @Command(name = "create", description = "Create a network")
 public final class NetworkCreate implements ShellCommand {
 

@@ -8,13 +8,13 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.control.Control;
 import org.skep.control.NetworkDescriptions;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.ContainerNames;
 import org.skep.shell.commands.completion.NetworkNames;
 import picocli.CommandLine.Command;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** {@code network disconnect}: takes a container of this host off a network. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("network disconnect")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_NETWORKS)
 @Command(name = "disconnect", description = "Disconnect a container of this host from a network")
 public final class NetworkDisconnect implements ShellCommand {
 

@@ -8,11 +8,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.docker.json.NetworkMembers;
 import org.skep.docker.json.NetworkTree;
 import org.skep.docker.json.Tree;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 /** {@code network inspect}: networks in full. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("network inspect")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "inspect", description = "Display detailed information on one or more networks")
 public final class NetworkInspect implements ShellCommand {
 

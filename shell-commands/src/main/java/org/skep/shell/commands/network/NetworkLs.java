@@ -14,11 +14,11 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.docker.json.NetworkTree;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachmentConfig;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Mixin;
 /** {@code network ls}: all networks. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"network ls", "network list"})
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "ls", description = "List networks")
 public final class NetworkLs implements ShellCommand {
 

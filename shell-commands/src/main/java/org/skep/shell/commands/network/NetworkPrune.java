@@ -11,11 +11,11 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.docker.json.NetworkTree;
 import org.skep.protocol.Network;
 import org.skep.protocol.Times;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 /** {@code network prune}: removes all networks that nothing uses. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("network prune")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_NETWORKS)
 @Command(name = "prune", description = "Remove all unused networks")
 public final class NetworkPrune implements ShellCommand {
 

@@ -8,11 +8,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Network;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.ForceOption;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** {@code network rm}: removes networks that no service uses. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"network rm", "network remove"})
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_NETWORKS)
 @Command(name = "rm", description = "Remove one or more networks")
 public final class NetworkRm implements ShellCommand {
 

@@ -9,11 +9,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.value.GoDuration;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 /** {@code node drain}: moves a node's tasks elsewhere, and can wait until they are gone. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("node drain")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_NODES)
 @Command(name = "drain", description = "Move the tasks of a node elsewhere, and take no new ones")
 public final class NodeDrain implements ShellCommand {
 

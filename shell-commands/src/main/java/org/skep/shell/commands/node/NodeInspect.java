@@ -7,11 +7,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.docker.json.NodeTree;
 import org.skep.shell.commands.FormatOption;
 import org.skep.shell.commands.completion.NodeNames;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 /** {@code node inspect}: nodes in full, or laid out for people. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("node inspect")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "inspect", description = "Display detailed information on one or more nodes")
 public final class NodeInspect implements ShellCommand {
 

@@ -12,12 +12,12 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.docker.json.NodeTree;
 import org.skep.protocol.ManagerStatus;
 import org.skep.protocol.Node;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Mixin;
 /** {@code node ls}: all nodes; the one that answers is marked. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"node ls", "node list"})
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "ls", description = "List nodes in the swarm")
 public final class NodeLs implements ShellCommand {
 

@@ -8,11 +8,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.listing.TaskListing;
 import picocli.CommandLine.Command;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** {@code node ps}: the tasks of nodes, of this one by default. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("node ps")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "ps", description = "List tasks running on one or more nodes")
 public final class NodePs implements ShellCommand {
 

@@ -7,12 +7,12 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.host.SshFlags;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** {@code node rm}: removes nodes that have left, or never come back. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"node rm", "node remove"})
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_NODES)
 @Command(name = "rm", description = "Remove one or more nodes from the swarm")
 public final class NodeRm implements ShellCommand {
 

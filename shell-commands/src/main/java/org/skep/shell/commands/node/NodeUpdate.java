@@ -7,11 +7,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.value.KeyValue;
 import org.skep.shell.commands.value.LabelConverter;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** {@code node update}: availability, role and labels of a node. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("node update")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_NODES)
 @Command(name = "update", description = "Update a node")
 public final class NodeUpdate implements ShellCommand {
 

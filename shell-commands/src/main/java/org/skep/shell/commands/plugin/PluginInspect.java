@@ -9,11 +9,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Times;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.shell.commands.FormatOption;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 /** {@code plugin inspect}: plug-ins in full. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("plugin inspect")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "inspect", description = "Display detailed information on one or more plugins")
 public final class PluginInspect implements ShellCommand {
 

@@ -6,12 +6,12 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.SwarmBundles;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.plugin.SwarmPlugin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** {@code plugin install}: brings a bundle to all nodes, also to those that come later. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("plugin install")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_PLUGINS)
 @Command(name = "install", description = "Install a plugin on every node of the swarm")
 public final class PluginInstall implements ShellCommand {
 

@@ -9,11 +9,11 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.shell.commands.listing.Texts;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 /** {@code plugin ls}: the swarm's plug-ins, and on how many nodes they run. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"plugin ls", "plugin list"})
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "ls", description = "List the plugins of the swarm")
 public final class PluginLs implements ShellCommand {
 

@@ -9,11 +9,11 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.PluginNames;
 import org.skep.shell.commands.listing.Texts;
 import picocli.CommandLine.Command;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 /** {@code plugin ps}: how a plug-in is on each node, and why it does not run where it does not. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("plugin ps")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "ps", description = "List the nodes of the swarm, and how a plugin is there")
 public final class PluginPs implements ShellCommand {
 

@@ -7,11 +7,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.PluginNames;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 /** {@code plugin rm}: takes bundles from all nodes. Tasks that run stay. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"plugin rm", "plugin remove"})
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_PLUGINS)
 @Command(name = "rm", description = "Remove one or more plugins from every node")
 public final class PluginRm implements ShellCommand {
 

@@ -6,12 +6,12 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.SwarmBundles;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.shell.commands.completion.PluginNames;
 import picocli.CommandLine.Command;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** {@code plugin update}: gives all nodes another version of a bundle. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"plugin update", "plugin upgrade"})
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_PLUGINS)
 @Command(name = "update", description = "Replace a plugin by another version of it on every node")
 public final class PluginUpdate implements ShellCommand {
 

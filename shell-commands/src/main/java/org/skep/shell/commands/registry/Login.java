@@ -11,13 +11,13 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Secret;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.RegistryCredentials;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.TextFile;
 import org.skep.template.Json;
 import picocli.CommandLine.Command;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 /** {@code login}: from now on, the swarm is somebody to a registry. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("login")
-@Requires(Role.OPERATOR)
+@Needs(Permission.USE_REGISTRIES)
 @Command(
         name = "login",
         description = "Log the swarm in to a registry, for services created --with-registry-auth; a later login also"

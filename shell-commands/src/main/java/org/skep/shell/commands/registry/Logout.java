@@ -6,18 +6,18 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code logout}: the swarm forgets who it is to a registry. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("logout")
-@Requires(Role.OPERATOR)
+@Needs(Permission.USE_REGISTRIES)
 @Command(name = "logout", description = "Log the swarm out from a registry")
 public final class Logout implements ShellCommand {
 

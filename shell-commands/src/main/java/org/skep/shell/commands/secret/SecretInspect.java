@@ -7,11 +7,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.docker.json.ContentTree;
 import org.skep.protocol.Secret;
 import org.skep.protocol.Times;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 /** {@code secret inspect}: all about secrets but their content. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("secret inspect")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "inspect", description = "Display detailed information on one or more secrets")
 public final class SecretInspect implements ShellCommand {
 

@@ -13,11 +13,11 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Secret;
 import org.skep.shell.commands.content.Versioned;
 import org.skep.shell.commands.listing.Ages;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Mixin;
 /** {@code secret ls}: all secrets. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"secret ls", "secret list"})
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "ls", description = "List secrets")
 public final class SecretLs implements ShellCommand {
 

@@ -8,11 +8,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.SecretNames;
 import org.skep.shell.commands.content.Rollout;
 import org.skep.shell.commands.content.Versioned;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** {@code secret update}: another content, for all services that use the secret. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("secret update")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SECRETS)
 @Command(name = "update", description = "Replace the content of a secret, and update the services that use it")
 public final class SecretUpdate implements ShellCommand {
 

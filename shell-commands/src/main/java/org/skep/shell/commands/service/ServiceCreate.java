@@ -9,11 +9,11 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.control.standing.Goal;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ImageName;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
 /** {@code service create}: its flags are those of {@link ServiceFields}. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service create")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SERVICES)
 @OptionsFirst
 @Command(name = "create", description = "Create a new service")
 public final class ServiceCreate implements ShellCommand {
@@ -90,7 +90,6 @@ public final class ServiceCreate implements ShellCommand {
         ServiceFields.apply(given, Verb.CREATE, draft);
         ServiceSpec spec =
                 draft.pinsImage() ? new Pinning(control.images(), session).pin(draft.build()) : draft.build();
-        HostAccessRule.check(ServiceSpec.getDefaultInstance(), spec, session);
         Service service = control.services().create(spec, Asking.by(session));
         NetworkReach.warn(service, control, session);
         return waiting.finish(session, service.getId(), quiet -> new Convergence(control, clock, session)

@@ -9,12 +9,12 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.Services;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.ServiceNames;
 import org.skep.shell.commands.listing.Texts;
 import picocli.CommandLine.Command;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** {@code service explain}: why tasks are where they are. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service explain")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "explain", description = "Explain why each task of a service is where it is, or is not running")
 public final class ServiceExplain implements ShellCommand {
 

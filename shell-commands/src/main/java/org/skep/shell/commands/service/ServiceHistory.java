@@ -12,11 +12,11 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Times;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 /** {@code service history}: the specifications that a service has had, and who asked for them. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service history")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "history", description = "List the revisions of a service, the newest first")
 public final class ServiceHistory implements ShellCommand {
 

@@ -7,11 +7,11 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.listing.FilterOption;
 import org.skep.shell.commands.listing.ServiceTable;
 import picocli.CommandLine.Command;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 /** {@code service ls}: all services with how many of their tasks run. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"service ls", "service list"})
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "ls", description = "List services")
 public final class ServiceLs implements ShellCommand {
 

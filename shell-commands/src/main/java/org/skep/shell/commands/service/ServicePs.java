@@ -8,11 +8,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.control.standing.TakenPorts;
 import org.skep.protocol.Service;
 import org.skep.shell.commands.completion.ServiceNames;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** {@code service ps}: the tasks of services, with what was before them. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service ps")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "ps", description = "List the tasks of one or more services")
 public final class ServicePs implements ShellCommand {
 

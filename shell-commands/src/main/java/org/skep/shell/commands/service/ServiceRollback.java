@@ -8,11 +8,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.control.standing.Goal;
 import org.skep.protocol.Service;
 import org.skep.shell.commands.Attempts;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 /** {@code service rollback}: back to an earlier specification. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service rollback")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SERVICES)
 @Command(name = "rollback", description = "Revert changes to the configuration of a service")
 public final class ServiceRollback implements ShellCommand {
 

@@ -12,11 +12,11 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.control.standing.Goal;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
 /** {@code service scale}: how many tasks services have. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service scale")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SERVICES)
 @Command(name = "scale", description = "Scale one or multiple replicated services")
 public final class ServiceScale implements ShellCommand {
 

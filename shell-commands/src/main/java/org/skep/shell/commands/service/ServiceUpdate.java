@@ -8,11 +8,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.control.standing.Goal;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 /** {@code service update}: its flags are those of {@link ServiceFields}. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service update")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SERVICES)
 @Command(name = "update", description = "Update a service")
 public final class ServiceUpdate implements ShellCommand {
 
@@ -108,7 +108,6 @@ public final class ServiceUpdate implements ShellCommand {
         ServiceSpec spec = given.has("--image") && draft.pinsImage()
                 ? new Pinning(control.images(), session).pin(draft.build())
                 : draft.build();
-        HostAccessRule.check(present.getSpec(), spec, session);
         return control.services()
                 .update(present.getId(), present.getMeta().getVersion().getIndex(), spec, Asking.by(session));
     }

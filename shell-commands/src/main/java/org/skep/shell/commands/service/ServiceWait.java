@@ -13,11 +13,11 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Times;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 /** {@code service wait}: for scripts that need a service to be somewhere before they go on. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service wait")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(
         name = "wait",
         description =

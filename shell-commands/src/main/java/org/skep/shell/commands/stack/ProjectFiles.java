@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import org.skep.api.SkepException;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.file.IoReasons;
 import org.skep.compose.ArchivedFiles;
 import org.skep.compose.LocalFiles;
 import org.skep.compose.Sources;
+import org.skep.control.access.Permission;
 
 /**
  * The files of a project, where the user is: in the local client's directory, or on standard input.
@@ -62,7 +62,7 @@ record ProjectFiles(String directory, Optional<byte[]> input, Sources others) im
 
     /** Only an admin may read files of a host. */
     private static Sources onHost(Session session) {
-        return session.role().includes(Role.ADMIN) ? new LocalFiles() : new Forbidden();
+        return Permission.HOST_FILES.isGrantedTo(session.role()) ? new LocalFiles() : new Forbidden();
     }
 
     @Override

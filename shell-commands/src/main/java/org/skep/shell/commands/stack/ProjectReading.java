@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.skep.api.SkepException;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.compose.ComposeReader;
 import org.skep.compose.ProjectRequest;
+import org.skep.control.access.Permission;
 
 /**
  * Reads compose files where the user is.
@@ -29,7 +29,7 @@ public record ProjectReading(List<String> files, List<String> envFiles, List<Str
     public <T> T read(Session session, String name, String place, BiFunction<ComposeReader, ProjectRequest, T> result) {
         boolean sent = place.equals(INPUT) || files.contains(INPUT);
         ProjectFiles source = sent ? ProjectFiles.ofInput(session) : ProjectFiles.of(session, place);
-        if (!sent && !session.role().includes(Role.ADMIN)) {
+        if (!sent && !Permission.HOST_FILES.isGrantedTo(session.role())) {
             throw SkepException.user("FILE_FORBIDDEN", "reading files of this host needs the role admin", sending);
         }
         ProjectRequest request = new ProjectRequest(

@@ -9,19 +9,17 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.compose.Project;
 import org.skep.control.Control;
-import org.skep.protocol.ServiceSpec;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.service.Asking;
-import org.skep.shell.commands.service.HostAccessRule;
 import org.skep.shell.commands.service.Waiting;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +29,7 @@ import picocli.CommandLine.Parameters;
 /** {@code stack deploy}: gives a stack all that its compose files say, or nothing. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"stack deploy", "stack up"})
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SERVICES)
 @Command(name = "deploy", description = "Deploy a new stack or update an existing stack")
 public final class StackDeploy implements ShellCommand {
 
@@ -85,14 +83,11 @@ public final class StackDeploy implements ShellCommand {
             return refused.get();
         }
         ProjectProblems.warnOfServices(read, session);
-        read.services()
-                .values()
-                .forEach(service -> HostAccessRule.check(ServiceSpec.getDefaultInstance(), service.spec(), session));
+
         StackSpec spec = StackSpecs.of(read, images.find(StackSpecs.services(read), control, session));
         if (dryRun) {
             return StackChanges.outcome(control.stacks().rehearse(stack, spec, prune));
         }
-        HostAccessRule.checkStack(() -> control.stacks().rehearse(stack, spec, prune), control, session);
         List<StackChange> changes = control.stacks().deploy(stack, spec, prune, Asking.by(session));
         return StackChanges.finish(stack, changes, waiting, session, new StackConvergence(control, clock, session));
     }

@@ -11,11 +11,11 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Times;
 import org.skep.protocol.control.StackRevision;
 import org.skep.shell.commands.completion.StackNames;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 /** {@code stack history}: what a stack was given over time, and by whom. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack history")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "history", description = "List the revisions of a stack, the newest first")
 public final class StackHistory implements ShellCommand {
 

@@ -10,12 +10,12 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Task;
 import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.listing.TaskListing;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 /** {@code stack ps}: the tasks of a stack, with what was before them. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack ps")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "ps", description = "List the tasks in the stack")
 public final class StackPs implements ShellCommand {
 

@@ -10,11 +10,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Service;
 import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.completion.StackNames;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 /** {@code stack rm}: removes stacks with all they have except volumes. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"stack rm", "stack remove", "stack down"})
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SERVICES)
 @Command(name = "rm", description = "Remove one or more stacks")
 public final class StackRm implements ShellCommand {
 

@@ -9,17 +9,16 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.service.Asking;
-import org.skep.shell.commands.service.HostAccessRule;
 import org.skep.shell.commands.service.RevisionNumber;
 import org.skep.shell.commands.service.Waiting;
 import picocli.CommandLine.Command;
@@ -30,7 +29,7 @@ import picocli.CommandLine.Parameters;
 /** {@code stack rollback}: gives a stack again all that it had once. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack rollback")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_SERVICES)
 @Command(name = "rollback", description = "Take a whole stack back, with its secrets and configs")
 public final class StackRollback implements ShellCommand {
 
@@ -64,12 +63,11 @@ public final class StackRollback implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         OptionalLong target = target();
-        HostAccessRule.checkStack(() -> control.stacks().rehearseRollback(stack, target), control, session);
         List<StackChange> changes = control.stacks().rollback(stack, target, Asking.by(session));
         return StackChanges.finish(stack, changes, waiting, session, new StackConvergence(control, clock, session));
     }
 
-    /** By its number, so that a deploy in between does not lead to another one than was checked. */
+    /** By its number, so that a concurrent deploy does not change the target. */
     private OptionalLong target() {
         return revision != null
                 ? OptionalLong.of(revision)

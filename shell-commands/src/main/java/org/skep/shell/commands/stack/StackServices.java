@@ -8,12 +8,12 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Service;
 import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.listing.FilterOption;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** {@code stack services}: the services of a stack. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack services")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "services", description = "List the services in the stack")
 public final class StackServices implements ShellCommand {
 

@@ -53,6 +53,9 @@ public final class ClusterFlags {
             converter = History.class)
     private Long history;
 
+    @Option(names = "--restrict-operators", description = "Allow only admins to give tasks access to their hosts")
+    private Boolean restrictOperators;
+
     private CommandSpec command;
 
     @Spec(Spec.Target.MIXEE)
@@ -74,6 +77,7 @@ public final class ClusterFlags {
 
     boolean given() {
         return autolock != null
+                || restrictOperators != null
                 || certificates != null
                 || heartbeat != null
                 || snapshots != null
@@ -85,6 +89,9 @@ public final class ClusterFlags {
     void apply(ClusterSpec.Builder spec) {
         if (autolock != null) {
             spec.getEncryptionConfigBuilder().setAutoLockManagers(autolock);
+        }
+        if (restrictOperators != null) {
+            spec.setRestrictOperators(restrictOperators);
         }
         if (certificates != null) {
             spec.getCaConfigBuilder().setNodeCertExpiry(certificates);

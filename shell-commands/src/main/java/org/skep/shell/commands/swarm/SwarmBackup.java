@@ -7,12 +7,12 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.control.backup.Backup;
 import org.skep.control.backup.BackupFile;
 import picocli.CommandLine.Command;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 /** {@code swarm backup}: all that a new swarm needs to go on as this one, in a file that its passphrase opens. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("swarm backup")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_SWARM)
 @Command(name = "backup", description = "Write the swarm with its secrets and its CA to an encrypted file")
 public final class SwarmBackup implements ShellCommand {
 

@@ -9,13 +9,13 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StillRunning;
 import org.skep.control.Clusters;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.TextFile;
 import org.skep.shell.commands.flag.LaterFlags;
 import org.skep.shell.commands.progress.Display;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 /** {@code swarm ca}: the root certificate that nodes trust, or a new one. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("swarm ca")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_SWARM)
 @Command(name = "ca", description = "Display and rotate the root CA")
 public final class SwarmCa implements ShellCommand {
 

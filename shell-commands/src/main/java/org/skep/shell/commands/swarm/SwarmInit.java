@@ -7,12 +7,12 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.ClusterSpec;
 import org.skep.shell.commands.node.Availability;
 import org.skep.shell.commands.value.Counts;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 /** {@code swarm init}: makes this node the first manager of a new swarm, or the only one that is left of its own. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("swarm init")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_SWARM)
 @Command(name = "init", description = "Initialize a swarm")
 public final class SwarmInit implements ShellCommand {
 

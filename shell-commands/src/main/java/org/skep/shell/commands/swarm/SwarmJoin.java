@@ -7,14 +7,14 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Secret;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StillRunning;
 import org.skep.api.node.Endpoint;
 import org.skep.control.Swarm;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.node.Availability;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** {@code swarm join}: makes this node a worker or a manager of a swarm. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("swarm join")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_SWARM)
 @Command(name = "join", description = "Join a swarm as a node and/or manager")
 public final class SwarmJoin implements ShellCommand {
 

@@ -7,12 +7,12 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.control.backup.Backup;
 import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.Confirmation;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 /** {@code swarm restore}: a node in no swarm becomes the first manager of the one in a backup; a swarm gets back what it had. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("swarm restore")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_SWARM)
 @Command(
         name = "restore",
         description =

@@ -12,14 +12,14 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.Endpoint;
 import org.skep.control.Clusters;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
 import org.skep.shell.commands.FormatOption;
 import org.skep.shell.commands.Sheet;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 /** {@code swarm status}: how the managers stand with each other. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("swarm status")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "status", description = "Show the managers, and how many of them may fail")
 public final class SwarmStatus implements ShellCommand {
 

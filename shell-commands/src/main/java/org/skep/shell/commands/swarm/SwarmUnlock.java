@@ -8,12 +8,12 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Secret;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Swarm;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 /** {@code swarm unlock}: gives a locked manager its key, which is asked for or read from standard input. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("swarm unlock")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_SWARM)
 @Command(name = "unlock", description = "Unlock swarm")
 public final class SwarmUnlock implements ShellCommand {
 

@@ -31,7 +31,7 @@ final class CommandConsole implements Reach.Console, AutoCloseable {
         this.session = session;
         this.input = input;
         this.terminal = terminal;
-        details.put("run", Secrecy.mask(command));
+        details.put("run", Secrecy.withoutArguments(String.join(" ", command)));
     }
 
     @Override

@@ -8,7 +8,6 @@ import org.skep.control.Reach;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.WindowSize;
 import org.skep.shell.commands.service.Asking;
-import org.skep.shell.commands.service.HostAccessRule;
 
 /** Runs a command inside a task in the user's place, and ends with its exit status. */
 public record TaskCommand(Control control, Session session) {
@@ -20,7 +19,6 @@ public record TaskCommand(Control control, Session session) {
 
     /** @param start without the size of the terminal */
     public Outcome run(ExecStart.Builder start) throws InterruptedException {
-        HostAccessRule.checkCommand(start.getTaskId(), control, session);
         if (start.getTerminal()) {
             Session.Screen screen = session.screen()
                     .orElseThrow(() -> SkepException.user(

@@ -9,11 +9,12 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
+import org.skep.api.command.RunsProgram;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.shell.commands.completion.RunningTasks;
 import org.skep.shell.commands.value.EnvFile;
@@ -27,8 +28,9 @@ import picocli.CommandLine.Parameters;
 /** {@code task exec}: runs a command inside a task, on whatever node that is, and ends with its exit status. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("task exec")
-@Requires(Role.OPERATOR)
+@Needs(Permission.EXEC)
 @OptionsFirst
+@RunsProgram
 @Command(name = "exec", description = "Execute a command in a running task")
 public final class TaskExec implements ShellCommand {
 

@@ -7,11 +7,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.docker.json.TaskTree;
 import org.skep.shell.commands.FormatOption;
 import org.skep.shell.commands.completion.TaskNames;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** {@code task inspect}: tasks in full. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("task inspect")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "inspect", description = "Display detailed information on one or more tasks")
 public final class TaskInspect implements ShellCommand {
 

@@ -7,11 +7,11 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.ServiceNames;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** {@code service top}: what the tasks of a service use, as they come and go. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service top")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "top", description = "Display a live stream of what a service's tasks use, the busiest first")
 public final class ServiceTop implements ShellCommand {
 

@@ -12,11 +12,11 @@ import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Task;
 import org.skep.shell.commands.completion.RunningTasks;
 import picocli.CommandLine.Command;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 /** {@code task stats}: what tasks use, on all nodes. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("task stats")
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "stats", description = "Display a live stream of what running tasks use, the busiest first")
 public final class TaskStats implements ShellCommand {
 

@@ -2,6 +2,7 @@ package org.skep.shell.commands.user;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
@@ -53,9 +54,17 @@ record KeyLine(String place, String text) {
         return keys;
     }
 
+    UserKey parse() {
+        return withPlace(() -> UserKey.parse(text));
+    }
+
     UserKey addTo(Users users, String name) {
+        return withPlace(() -> users.addKey(name, text));
+    }
+
+    private UserKey withPlace(Supplier<UserKey> action) {
         try {
-            return users.addKey(name, text);
+            return action.get();
         } catch (SkepException e) {
             throw new SkepException(e.kind(), e.code(), place + e.getMessage(), e.hint(), e);
         }

@@ -5,14 +5,13 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
-import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
-import org.skep.shell.users.Users;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,8 +19,8 @@ import picocli.CommandLine.Parameters;
 /** {@code user add NAME}. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("user add")
-@Requires(Role.ADMIN)
-@Command(name = "add", description = "Add a user, who logs in with a public key")
+@Needs(Permission.MANAGE_USERS)
+@Command(name = "add", description = "Add a user to the swarm, who logs in with a public key")
 public final class UserAdd implements ShellCommand {
 
     @Option(
@@ -35,13 +34,16 @@ public final class UserAdd implements ShellCommand {
     @Option(names = "--key", paramLabel = "KEY|FILE|-", description = "A public key, or a file with one per line")
     private List<String> keys = List.of();
 
+    @Option(names = "--local", description = "Add the user to this node only, not to the swarm")
+    private boolean local;
+
     @Parameters(paramLabel = "NAME")
     private String name;
 
-    private final Users users;
+    private final UserManagement users;
 
     @Activate
-    public UserAdd(@Reference Users users) {
+    public UserAdd(@Reference UserManagement users) {
         this.users = users;
     }
 
@@ -51,13 +53,7 @@ public final class UserAdd implements ShellCommand {
         List<KeyLine> lines = keys.stream()
                 .flatMap(key -> KeyLine.read(List.of(key), session).stream())
                 .toList();
-        users.add(name, role);
-        try {
-            lines.forEach(line -> line.addTo(users, name));
-        } catch (SkepException e) {
-            users.remove(name);
-            throw e;
-        }
+        users.add(name, role, lines, local, session);
         return Outcome.text(name);
     }
 }

@@ -1,6 +1,7 @@
 package org.skep.shell.commands.user;
 
 import java.time.Instant;
+import java.util.Map;
 import java.util.TreeMap;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -9,19 +10,17 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
-import org.skep.api.node.ApiCertificates;
-import org.skep.shell.users.Users;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code user cert NAME}: the key is written to whoever asks, and is nowhere else. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("user cert")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_USERS)
 @Command(
         name = "cert",
         description = "Let a user in at Docker's API over TLS: writes a tar archive with ca.pem, cert.pem and key.pem")
@@ -30,13 +29,11 @@ public final class UserCert implements ShellCommand {
     @Parameters(paramLabel = "NAME", completionCandidates = UserNames.class)
     private String name;
 
-    private final Users users;
-    private final ApiCertificates certificates;
+    private final UserManagement users;
 
     @Activate
-    public UserCert(@Reference Users users, @Reference ApiCertificates certificates) {
+    public UserCert(@Reference UserManagement users) {
         this.users = users;
-        this.certificates = certificates;
     }
 
     @Override
@@ -47,11 +44,8 @@ public final class UserCert implements ShellCommand {
                     "the certificate comes with its key, as a tar archive",
                     "unpack it where docker shall find it: skep user cert " + name + " | tar xC DIR");
         }
-        ApiCertificates.Issued issued = certificates.issue(name);
-        users.addCertificate(name, issued.certificate());
-        session.out()
-                .writeBytes(
-                        TarFiles.of(new TreeMap<>(issued.files()), Instant.now().getEpochSecond()));
+        Map<String, String> files = users.issueCertificate(name, session);
+        session.out().writeBytes(TarFiles.of(new TreeMap<>(files), Instant.now().getEpochSecond()));
         session.out().flush();
         return Outcome.done();
     }

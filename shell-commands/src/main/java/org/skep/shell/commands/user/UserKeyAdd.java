@@ -7,18 +7,17 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
-import org.skep.shell.users.Users;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code user key add NAME KEY}. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("user key add")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_USERS)
 @Command(name = "add", description = "Let a user log in with a public key")
 public final class UserKeyAdd implements ShellCommand {
 
@@ -32,10 +31,10 @@ public final class UserKeyAdd implements ShellCommand {
             description = "A public key, or a file with one per line")
     private List<String> key;
 
-    private final Users users;
+    private final UserManagement users;
 
     @Activate
-    public UserKeyAdd(@Reference Users users) {
+    public UserKeyAdd(@Reference UserManagement users) {
         this.users = users;
     }
 
@@ -43,6 +42,6 @@ public final class UserKeyAdd implements ShellCommand {
     public Outcome run(Session session) {
         return Outcome.each(
                 KeyLine.read(key, session),
-                line -> Outcome.text(line.addTo(users, name).fingerprint()));
+                line -> Outcome.text(users.addKey(name, line, session).fingerprint()));
     }
 }

@@ -7,18 +7,17 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
-import org.skep.shell.users.Users;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code user key rm NAME FINGERPRINT...}. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"user key rm", "user key remove"})
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_USERS)
 @Command(name = "rm", description = "Take keys from a user")
 public final class UserKeyRm implements ShellCommand {
 
@@ -32,17 +31,17 @@ public final class UserKeyRm implements ShellCommand {
             description = "As 'user key ls' prints it, or the key's comment")
     private List<String> keys;
 
-    private final Users users;
+    private final UserManagement users;
 
     @Activate
-    public UserKeyRm(@Reference Users users) {
+    public UserKeyRm(@Reference UserManagement users) {
         this.users = users;
     }
 
     @Override
     public Outcome run(Session session) {
         return Outcome.each(keys, key -> {
-            users.removeKey(name, key);
+            users.removeKey(name, key, session);
             return Outcome.text(key);
         });
     }

@@ -9,34 +9,35 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
+import org.skep.shell.users.NodeUsers;
 import org.skep.shell.users.User;
-import org.skep.shell.users.Users;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code user ls}. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"user ls", "user list"})
-@Requires(Role.ADMIN)
-@Command(name = "ls", description = "List the users of the shell")
+@Needs(Permission.MANAGE_USERS)
+@Command(name = "ls", description = "List the users of the swarm and the local users of this node")
 public final class UserLs implements ShellCommand {
 
     private static final List<Column<User>> COLUMNS = List.of(
             Column.of("NAME", "Name", User::name),
             Column.of("ROLE", "Role", user -> RoleWord.of(user.role())),
-            Column.of("KEYS", "Keys", user -> user.keys().size()));
+            Column.of("KEYS", "Keys", user -> user.keys().size()),
+            Column.of("SCOPE", "Scope", user -> user.local() ? "local" : "swarm"));
 
     @Mixin
     private ListOptions options = new ListOptions();
 
-    private final Users users;
+    private final NodeUsers users;
 
     @Activate
-    public UserLs(@Reference Users users) {
+    public UserLs(@Reference NodeUsers users) {
         this.users = users;
     }
 

@@ -7,35 +7,38 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
-import org.skep.shell.users.Users;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code user rm NAME...}. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"user rm", "user remove"})
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_USERS)
 @Command(name = "rm", description = "Remove users and their keys")
 public final class UserRm implements ShellCommand {
+
+    @Option(names = "--local", description = "Remove only the local user of this node")
+    private boolean local;
 
     @Parameters(arity = "1..*", paramLabel = "NAME", completionCandidates = UserNames.class)
     private List<String> names;
 
-    private final Users users;
+    private final UserManagement users;
 
     @Activate
-    public UserRm(@Reference Users users) {
+    public UserRm(@Reference UserManagement users) {
         this.users = users;
     }
 
     @Override
     public Outcome run(Session session) {
         return Outcome.each(names, name -> {
-            users.remove(name);
+            users.remove(name, local, session);
             return Outcome.text(name);
         });
     }

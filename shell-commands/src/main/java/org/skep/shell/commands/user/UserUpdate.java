@@ -6,11 +6,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
-import org.skep.shell.users.Users;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code user update NAME}. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("user update")
-@Requires(Role.ADMIN)
+@Needs(Permission.MANAGE_USERS)
 @Command(name = "update", description = "Give a user another role")
 public final class UserUpdate implements ShellCommand {
 
@@ -34,16 +34,16 @@ public final class UserUpdate implements ShellCommand {
     @Parameters(paramLabel = "NAME", completionCandidates = UserNames.class)
     private String name;
 
-    private final Users users;
+    private final UserManagement users;
 
     @Activate
-    public UserUpdate(@Reference Users users) {
+    public UserUpdate(@Reference UserManagement users) {
         this.users = users;
     }
 
     @Override
     public Outcome run(Session session) {
-        users.setRole(name, role);
+        users.setRole(name, role, session);
         return Outcome.text(name);
     }
 }

@@ -6,11 +6,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
 import org.skep.shell.commands.completion.VolumeDrivers;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 /** {@code volume create}: a name for storage that tasks can mount on any node. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("volume create")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_VOLUMES)
 @Command(name = "create", description = "Create a volume")
 public final class VolumeCreate implements ShellCommand {
 

@@ -14,11 +14,11 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Mixin;
 /** {@code volume ls}: all volumes that were created by name. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"volume ls", "volume list"})
-@Requires(Role.VIEWER)
+@Needs(Permission.READ)
 @Command(name = "ls", description = "List volumes")
 public final class VolumeLs implements ShellCommand {
 

@@ -10,12 +10,12 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.Volumes;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.protocol.Volume;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.Pruning;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 /** {@code volume prune}: removes volumes that nothing uses, and what nodes hold of them. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("volume prune")
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_VOLUMES)
 @Command(name = "prune", description = "Remove unused volumes that were created without a name")
 public final class VolumePrune implements ShellCommand {
 

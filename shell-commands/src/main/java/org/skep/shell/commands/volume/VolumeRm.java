@@ -9,11 +9,11 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Requires;
-import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.ForceOption;
 import org.skep.shell.commands.completion.VolumeNames;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** {@code volume rm}: removes volumes that no service uses, and what nodes hold of them. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"volume rm", "volume remove"})
-@Requires(Role.OPERATOR)
+@Needs(Permission.MANAGE_VOLUMES)
 @Command(name = "rm", description = "Remove one or more volumes and their data; asks first, unless forced")
 public final class VolumeRm implements ShellCommand {
 

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -184,16 +182,6 @@ class ComposeCommandsTest {
         assertThatThrownBy(() -> printed(up(), "-d", "wbe"))
                 .isInstanceOf(SkepException.class)
                 .hasMessageContaining("the compose files have no service wbe");
-        assertThat(control.stacks.asked).isEmpty();
-    }
-
-    @Test
-    void onlyAdminsGiveAHostAway() throws IOException {
-        session.input(new ByteArrayInputStream(
-                "services: {web: {image: web, privileged: true}}".getBytes(StandardCharsets.UTF_8)));
-        session.as(Role.OPERATOR);
-
-        assertThatThrownBy(() -> printed(up(), "-d", "--file", "-")).hasMessageContaining("needs the role admin");
         assertThat(control.stacks.asked).isEmpty();
     }
 
@@ -698,15 +686,16 @@ class ComposeCommandsTest {
     }
 
     @Test
-    void onlyAdminsPutFilesWhereAHostIsAtStake() {
-        Task.Builder task = inContainer(inProject("gpu", 1), "c1").toBuilder();
-        task.getSpecBuilder().getContainerBuilder().getHostBuilder().setPrivileged(true);
-        control.tasks.set(0, task.build());
-        session.as(Role.OPERATOR);
+    void copiesNothingThatControlRefuses() {
+        inContainer(inProject("gpu", 1), "c1");
+        control.hostAccessRefused = true;
 
-        ComposeCp cp = new ComposeCp(control, List.of(containers));
-        assertThatThrownBy(() -> printed(cp, "--project-name", "shop", "-", "gpu:/app"))
-                .hasMessageContaining("needs the role admin");
+        assertThatThrownBy(() ->
+                        printed(new ComposeCp(control, List.of(containers)), "--project-name", "shop", "-", "gpu:/app"))
+                .hasMessage("modifyTask is refused");
+        assertThatThrownBy(() ->
+                        printed(new ComposeCp(control, List.of(containers)), "--project-name", "shop", "gpu:/app", "-"))
+                .hasMessage("readFiles is refused");
         assertThat(containers.asked).isEmpty();
     }
 

@@ -9,10 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Role;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Config;
-import org.skep.protocol.ConfigReference;
 import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.TaskState;
@@ -101,35 +99,6 @@ class ConfigVersionsTest {
                         "rollback config1 after 3 to OptionalLong[2]", "rollback config1 after 3 to OptionalLong[1]");
         assertThatThrownBy(() -> Lines.run(new ConfigRollback(control), session, "--to", "0", "app.conf"))
                 .hasMessageContaining("'0' is not a version");
-    }
-
-    @Test
-    void onlyAdminsChangeWhatTasksWithPrivilegesRun() {
-        control.services.set(0, withConfigAndPrivileges(control.services.get(0), "app.conf"));
-        session.as(Role.OPERATOR);
-
-        assertThatThrownBy(() -> Lines.run(new ConfigUpdate(control), session, "-d", "app.conf", "new.conf"))
-                .hasMessage(
-                        "changing config app.conf of service web, which has privileges, devices or namespaces of its"
-                                + " hosts, needs the role admin");
-        assertThatThrownBy(() -> Lines.run(new ConfigRollback(control), session, "-d", "app.conf"))
-                .hasMessageContaining("needs the role admin");
-        assertThat(control.configs.asked).isEmpty();
-
-        control.services.set(0, withConfigAndPrivileges(Fakes.service("web", 1), "other.conf"));
-        Lines.run(new ConfigUpdate(control), session, "-d", "app.conf", "new.conf");
-        assertThat(control.configs.asked).hasSize(1);
-    }
-
-    private static Service withConfigAndPrivileges(Service service, String config) {
-        Service.Builder changed = service.toBuilder();
-        changed.getSpecBuilder()
-                .getTaskBuilder()
-                .getContainerBuilder()
-                .addConfigs(ConfigReference.newBuilder().setConfigName(config))
-                .getHostBuilder()
-                .setPrivileged(true);
-        return changed.build();
     }
 
     @Test

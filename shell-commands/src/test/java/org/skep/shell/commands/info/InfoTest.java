@@ -61,6 +61,7 @@ class InfoTest {
                            Force Rotate: 0
                           Autolock Managers: false
                           Root Rotation In Progress: false
+                          Restrict Operators: false
                           Node Address: 10.0.0.1
                           Manager Addresses:
                            10.0.0.1:2377

@@ -10,7 +10,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.skep.api.command.Role;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.value.Ulimits;
@@ -60,21 +59,13 @@ class KernelFlagsTest {
     }
 
     @Test
-    void onlyAdminsGiveAHostAway() {
+    void hostAccessCanBeRemoved() {
         ServiceSpec spec = lines.created("--name", "web", "--host-namespace", "pid", "--privileged", "img");
         assertThat(lines.updated(spec, "--privileged=false", "--host-namespace-rm", "pid")
                         .getTask()
                         .getContainer()
                         .hasHost())
                 .isFalse();
-
-        lines.session.as(Role.OPERATOR);
-        assertThatThrownBy(() -> lines.created("--name", "tool", "--device", "/dev/fuse", "img"))
-                .hasMessage(
-                        "service tool gets privileges, devices or namespaces of its hosts, which needs the role admin");
-        assertThatThrownBy(() -> lines.updated(spec, "--args", "sh")).hasMessageContaining("needs the role admin");
-        assertThat(lines.updated(spec, "--replicas", "2").getReplicated().getReplicas())
-                .isEqualTo(2);
     }
 
     @Test

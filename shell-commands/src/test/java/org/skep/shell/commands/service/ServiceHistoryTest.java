@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.InstantSource;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.skep.api.command.Role;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
@@ -75,36 +73,6 @@ class ServiceHistoryTest {
     void saysNothingOfTheOldestOnceEarlierOnesAreForgotten() {
         control.revisions.remove(2);
         assertThat(printed("web").lines().toList().get(2)).endsWith("ann");
-    }
-
-    @Test
-    void onlyAdminsGoBackToWhatHadPrivileges() {
-        Revision.Builder privileged = revision(4, "nginx:1", 3, ANN, 0).toBuilder();
-        privileged
-                .getSpecBuilder()
-                .getTaskBuilder()
-                .getContainerBuilder()
-                .getHostBuilder()
-                .setPrivileged(true);
-        control.revisions.add(0, privileged.build());
-        control.services.set(
-                0,
-                Fakes.service("web", 1).toBuilder()
-                        .setPreviousSpec(privileged.getSpec())
-                        .build());
-        session.as(Role.OPERATOR);
-
-        for (String[] way : new String[][] {{"web"}, {"web", "--to", "4"}}) {
-            assertThatThrownBy(() -> Lines.run(new ServiceRollback(control), session, way))
-                    .hasMessage("service web gets privileges, devices or namespaces of its hosts, which needs the role"
-                            + " admin");
-        }
-        assertThatThrownBy(() -> Lines.run(
-                        new ServiceUpdate(control, List.of(), InstantSource.system()), session, "web", "--rollback"))
-                .hasMessageContaining("needs the role admin");
-        assertThat(control.rolledBack).isEmpty();
-        Lines.run(new ServiceRollback(control), session, "-d", "web", "--to", "2");
-        assertThat(control.rolledBack).hasSize(1);
     }
 
     @Test

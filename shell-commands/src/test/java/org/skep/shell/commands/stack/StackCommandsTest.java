@@ -13,11 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
-import org.skep.api.command.Role;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.ResolvedImage;
 import org.skep.control.Stacks;
-import org.skep.protocol.ConfigReference;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -273,43 +271,6 @@ class StackCommandsTest {
                 REVISION  CREATED        BY   CHANGE
                 2         2 minutes ago  ann  shop_web: image nginx:1 -> nginx:2; shop_conf
                 1         4 minutes ago  ann  created""");
-    }
-
-    @Test
-    void onlyAdminsGoBackToWhatHadPrivileges() {
-        StackChange.Builder change = image("nginx:1", "nginx:1").toBuilder();
-        change.getAfterBuilder()
-                .getTaskBuilder()
-                .getContainerBuilder()
-                .getHostBuilder()
-                .setPrivileged(true);
-        control.stacks.changes.add(change.build());
-        session.as(Role.OPERATOR);
-
-        assertThatThrownBy(() -> Lines.run(new StackRollback(control, CLOCK), session, "-d", "shop"))
-                .hasMessageContaining("needs the role admin");
-        assertThat(control.stacks.asked).isEmpty();
-    }
-
-    @Test
-    void onlyAdminsChangeTheConfigsOfWhatHasPrivileges() {
-        Service.Builder agent = Fakes.service("agent", 1).toBuilder();
-        agent.getSpecBuilder()
-                .getTaskBuilder()
-                .getContainerBuilder()
-                .addConfigs(ConfigReference.newBuilder().setConfigName("shop_conf"))
-                .getHostBuilder()
-                .setPrivileged(true);
-        control.services.add(agent.build());
-        control.stacks.changes.add(change(Action.UPDATE, "config", "shop_conf"));
-        session.as(Role.OPERATOR)
-                .input(new ByteArrayInputStream("services: {web: {image: web}}".getBytes(StandardCharsets.UTF_8)));
-
-        assertThatThrownBy(() -> printed(deploy(), "-d", "--resolve-image", "never", "-c", "-", "shop"))
-                .hasMessageContaining("changing config shop_conf of service agent");
-        assertThatThrownBy(() -> Lines.run(new StackRollback(control, CLOCK), session, "-d", "shop"))
-                .hasMessageContaining("changing config shop_conf of service agent");
-        assertThat(control.stacks.asked).containsExactly("rehearse shop");
     }
 
     @Test

@@ -15,16 +15,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Role;
-import org.skep.protocol.Task;
-import org.skep.protocol.TaskState;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.WindowSize;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeReach;
 import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
 import org.skep.shell.commands.testing.Lines;
 
 class TaskExecTest {
@@ -142,21 +138,6 @@ class TaskExecTest {
     }
 
     @Test
-    void onlyAdminsEnterTasksWithAccessToTheirHosts() {
-        Task plain = Fakes.task(Fakes.service("web", 1), 1, 1, TaskState.RUNNING);
-        control.tasks.add(plain);
-        session.as(Role.OPERATOR);
-        assertThat(run(plain.getId(), "id")).isEqualTo(Outcome.exit(0));
-
-        Task.Builder privileged = plain.toBuilder();
-        privileged.getSpecBuilder().getContainerBuilder().getHostBuilder();
-        control.tasks.set(0, privileged.build());
-        assertThatThrownBy(() -> run(plain.getId(), "id")).hasMessageContaining("needs the role admin");
-        session.as(Role.ADMIN);
-        assertThat(run(plain.getId(), "id")).isEqualTo(Outcome.exit(0));
-    }
-
-    @Test
     void whoRanWhatWhereIsAudited() {
         reach.status = 5;
         run("web.1", "sh", "-c", "DB_PASSWORD='a b' run");
@@ -166,8 +147,8 @@ class TaskExecTest {
         String task = ", task=web.1, taskId=task1x1aaaaaaaaaaaaaaaaaa}";
         assertThat(session.audited)
                 .containsExactly(
-                        "exec-start {" + where + "run=sh -c DB_PASSWORD=***" + task,
-                        "exec-end {" + where + "result=5, run=sh -c DB_PASSWORD=***" + task,
+                        "exec-start {" + where + "run=sh ***" + task,
+                        "exec-end {" + where + "result=5, run=sh ***" + task,
                         "exec-start {" + where + "run=ls" + task,
                         "exec-end {" + where + "result=LEADER_LOST, run=ls" + task);
     }

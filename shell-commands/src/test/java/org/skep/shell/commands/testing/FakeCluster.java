@@ -75,6 +75,12 @@ public final class FakeCluster implements Clusters {
     }
 
     @Override
+    public void updateAndRotateRoot(long version, ClusterSpec spec, Optional<Signer> given, long count) {
+        update(version, spec);
+        rotateRoot(given, count);
+    }
+
+    @Override
     public void rotateRoot(Optional<Signer> given, long count) {
         signer = given;
     }

@@ -1,5 +1,6 @@
 package org.skep.shell.commands.testing;
 
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -19,6 +20,7 @@ import org.skep.control.Clusters;
 import org.skep.control.Configs;
 import org.skep.control.Control;
 import org.skep.control.Events;
+import org.skep.control.HostAccessGuard;
 import org.skep.control.Images;
 import org.skep.control.Logs;
 import org.skep.control.Networks;
@@ -28,6 +30,7 @@ import org.skep.control.Registries;
 import org.skep.control.Secrets;
 import org.skep.control.ServiceChanges;
 import org.skep.control.Services;
+import org.skep.control.SwarmUsers;
 import org.skep.control.Tasks;
 import org.skep.control.Volumes;
 import org.skep.control.standing.Standing;
@@ -44,12 +47,19 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.access.UserChange;
+import org.skep.protocol.access.UserChangeResult;
 import org.skep.protocol.reach.NetworkPath;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 
 /** A swarm of lists: what commands ask for is found in them, what commands change is put into them. */
 public final class FakeControl implements Control {
+
+    public final List<UserChange> userChanges = new ArrayList<>();
+    public UserChangeResult userResult = UserChangeResult.getDefaultInstance();
+    public SkepException userRefusal;
+    public boolean hostAccessRefused;
 
     public final List<Service> services = new ArrayList<>();
     public final FakeStacks stacks = new FakeStacks();
@@ -116,6 +126,30 @@ public final class FakeControl implements Control {
 
     private static <T> String name(T object, Function<T, Annotations> annotations) {
         return annotations.apply(object).getName();
+    }
+
+    @Override
+    public SwarmUsers users() {
+        return change -> {
+            if (userRefusal != null) {
+                throw userRefusal;
+            }
+            userChanges.add(change);
+            return userResult;
+        };
+    }
+
+    @Override
+    public HostAccessGuard hostAccess() {
+        return (HostAccessGuard) Proxy.newProxyInstance(
+                HostAccessGuard.class.getClassLoader(),
+                new Class<?>[] {HostAccessGuard.class},
+                (proxy, method, arguments) -> {
+                    if (hostAccessRefused) {
+                        throw SkepException.user("FORBIDDEN", method.getName() + " is refused", "");
+                    }
+                    return null;
+                });
     }
 
     @Override

@@ -16,14 +16,27 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.ApiCertificates;
+import org.skep.protocol.AccessFiles;
+import org.skep.protocol.access.NodeAccess;
+import org.skep.protocol.access.SwarmAccess;
+import org.skep.protocol.access.SwarmUser;
+import org.skep.protocol.access.UserChange;
+import org.skep.protocol.access.UserRole;
+import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
+import org.skep.shell.commands.testing.FakeSwarm;
 import org.skep.shell.commands.testing.Lines;
 import org.skep.shell.keys.KeyFiles;
 import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.NodeUsers;
+import org.skep.shell.users.User;
+import org.skep.shell.users.UserKey;
 
 class UserCommandsTest {
 
@@ -45,6 +58,8 @@ class UserCommandsTest {
 
     private FileUsers users;
     private String key;
+    private final FakeControl control = new FakeControl();
+    private FakeSwarm swarm = new FakeSwarm().outside();
 
     @BeforeEach
     void make() throws Exception {
@@ -63,15 +78,16 @@ class UserCommandsTest {
 
     @Test
     void aUserComesWithAKeyAndGoes() {
-        assertThat(run(new UserAdd(users), "anna", "--role", "operator", "--key", key))
+        assertThat(run(new UserAdd(management(null)), "anna", "--role", "operator", "--key", key))
                 .isEqualTo("anna");
         assertThat(users.role("anna")).contains(Role.OPERATOR);
-        assertThat(run(new UserLs(users))).contains("anna", "operator", "1");
-        assertThat(run(new UserKeyLs(users), "anna")).contains("SHA256:", "ssh-ed25519", "anna@home");
-        assertThat(run(new UserUpdate(users), "--role", "admin", "anna")).isEqualTo("anna");
+        assertThat(run(new UserLs(new NodeUsers(users)))).contains("anna", "operator", "1");
+        assertThat(run(new UserKeyLs(management(null)), "anna")).contains("SHA256:", "ssh-ed25519", "anna@home");
+        assertThat(run(new UserUpdate(management(null)), "--role", "admin", "anna"))
+                .isEqualTo("anna");
         assertThat(users.role("anna")).contains(Role.ADMIN);
-        assertThat(run(new UserKeyRm(users), "anna", "anna@home")).isEqualTo("anna@home");
-        assertThat(run(new UserRm(users), "anna", "bert"))
+        assertThat(run(new UserKeyRm(management(null)), "anna", "anna@home")).isEqualTo("anna@home");
+        assertThat(run(new UserRm(management(null)), "anna", "bert"))
                 .isEqualTo("anna\nError: there is no user 'bert' (see 'user ls')");
         assertThat(users.list()).isEmpty();
     }
@@ -94,7 +110,7 @@ class UserCommandsTest {
             }
         };
         FakeSession session = new FakeSession();
-        Lines.run(new UserCert(users, certificates), session, "anna");
+        Lines.run(new UserCert(management(certificates)), session, "anna");
         Process tar = new ProcessBuilder("tar", "xC", directory.toString()).start();
         tar.getOutputStream().write(session.printed().getBytes(StandardCharsets.UTF_8));
         tar.getOutputStream().close();
@@ -105,28 +121,99 @@ class UserCommandsTest {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("key.pem"))))
                 .isEqualTo("rw-------");
         assertThat(users.accepts("anna", certificate)).isTrue();
-        assertThatThrownBy(() -> Lines.run(new UserCert(users, certificates), session.screen(80, 24), "anna"))
+        assertThatThrownBy(() -> Lines.run(new UserCert(management(certificates)), session.screen(80, 24), "anna"))
                 .hasMessageContaining("as a tar archive");
     }
 
     @Test
     void aKeyIsALineItsWordsOrAFile() {
         users.add("anna", Role.VIEWER);
-        assertThat(run(new UserKeyAdd(users), ("anna " + key).split(" "))).startsWith("SHA256:");
+        assertThat(run(new UserKeyAdd(management(null)), ("anna " + key).split(" ")))
+                .startsWith("SHA256:");
         users.add("bert", Role.VIEWER);
-        assertThat(run(new UserKeyAdd(users), "bert", "key.pub")).startsWith("SHA256:");
-        assertThatThrownBy(() -> run(new UserKeyAdd(users), "bert", "empty")).hasMessageContaining("no key in empty");
-        assertThat(run(new UserKeyAdd(users), "bert", "half")).startsWith("Error: half, line 2: ");
-        assertThatThrownBy(() -> run(new UserKeyAdd(users), "bert", "two", "words"))
+        assertThat(run(new UserKeyAdd(management(null)), "bert", "key.pub")).startsWith("SHA256:");
+        assertThatThrownBy(() -> run(new UserKeyAdd(management(null)), "bert", "empty"))
+                .hasMessageContaining("no key in empty");
+        assertThat(run(new UserKeyAdd(management(null)), "bert", "half")).startsWith("Error: half, line 2: ");
+        assertThatThrownBy(() -> run(new UserKeyAdd(management(null)), "bert", "two", "words"))
                 .hasMessageContaining("neither a public key nor one file");
     }
 
     @Test
     void nobodyIsAddedWithAKeyThatIsNone() {
-        assertThatThrownBy(() -> run(new UserAdd(users), "anna", "--key", "ssh-ed25519 AAAA"))
+        assertThatThrownBy(() -> run(new UserAdd(management(null)), "anna", "--key", "ssh-ed25519 AAAA"))
                 .isInstanceOf(SkepException.class);
         assertThat(users.list()).isEmpty();
-        assertThatThrownBy(() -> run(new UserAdd(users), "anna", "--role", "king"))
+        assertThatThrownBy(() -> run(new UserAdd(management(null)), "anna", "--role", "king"))
                 .hasRootCauseMessage("'king' is not a role");
+    }
+
+    private UserManagement management(ApiCertificates certificates) {
+        return new UserManagement(users, new NodeUsers(users), certificates, control, swarm);
+    }
+
+    @Test
+    void aManagerAddsUsersToTheSwarmUnlessTheyAreLocal() {
+        swarm = new FakeSwarm();
+
+        run(new UserAdd(management(null)), "anna", "--role", "operator", "--key", key);
+        run(new UserAdd(management(null)), "bert", "--local");
+
+        assertThat(control.userChanges).singleElement().satisfies(change -> {
+            assertThat(change.getName()).isEqualTo("anna");
+            assertThat(change.getAdd().getRole()).isEqualTo(UserRole.USER_ROLE_OPERATOR);
+            assertThat(change.getAdd().getCredentialsList())
+                    .containsExactly(UserKey.parse(key).stored());
+        });
+        assertThat(users.list()).extracting(User::name).containsExactly("bert");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NOT_A_MANAGER, true", "OLDER_MANAGERS, true", "NO_LEADER, false", "LOCKED, false"})
+    void aNodeThatCannotAddUsersOfTheSwarmSaysSo(String code, boolean addedLocally) {
+        swarm = new FakeSwarm();
+        control.userRefusal = SkepException.state(code, "the reason", "");
+        FakeSession session = new FakeSession();
+        UserAdd add = new UserAdd(management(null));
+
+        if (addedLocally) {
+            Lines.run(add, session, "anna");
+            assertThat(session.warned()).contains("'anna' is a local user of this node, because the reason");
+        } else {
+            assertThatThrownBy(() -> Lines.run(add, session, "anna"))
+                    .isInstanceOfSatisfying(
+                            SkepException.class, e -> assertThat(e.line()).contains("the reason", "user add --local"));
+        }
+        assertThat(users.role("anna").isPresent()).isEqualTo(addedLocally);
+    }
+
+    @Test
+    void aNameOfBothKindsIsListedTwiceAndRemovedOnce() throws Exception {
+        users.add("anna", Role.VIEWER);
+        SwarmUser anna = SwarmUser.newBuilder()
+                .setName("anna")
+                .setRole(UserRole.USER_ROLE_ADMIN)
+                .addCredentials(UserKey.parse(key).stored())
+                .build();
+        Files.write(
+                new AccessFiles(directory).swarmFile(),
+                NodeAccess.newBuilder()
+                        .setAccess(SwarmAccess.newBuilder().addUsers(anna))
+                        .build()
+                        .toByteArray());
+        NodeUsers all = new NodeUsers(users);
+
+        assertThat(run(new UserLs(all)).replaceAll(" +", " ")).contains("anna viewer 0 local", "anna admin 1 swarm");
+        assertThat(all.role("anna", UserKey.parse(key).fingerprint())).contains(Role.ADMIN);
+        assertThat(all.role("anna", "SHA256:other")).isEmpty();
+        assertThat(all.role("anna")).contains(Role.VIEWER);
+
+        run(new UserRm(management(null)), "anna");
+
+        assertThat(users.list()).isEmpty();
+        assertThat(control.userChanges)
+                .containsExactly(
+                        UserChange.newBuilder().setName("anna").setRemove(true).build());
+        assertThat(run(new UserRm(management(null)), "--local", "anna")).contains("is a user of the swarm");
     }
 }

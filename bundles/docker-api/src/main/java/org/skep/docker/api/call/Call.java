@@ -8,10 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
-import org.skep.api.command.Role;
+import org.skep.control.access.Principal;
 import org.skep.docker.json.JsonReader;
 import org.skep.docker.json.JsonValue;
-import org.skep.http.Caller;
 import org.skep.protocol.revision.Requester;
 import org.skep.template.Json;
 
@@ -46,13 +45,8 @@ public record Call(Headed exchange, Target target, List<String> names) {
                 .build();
     }
 
-    public boolean isFor(Role role) {
-        return exchange.caller().role().get().includes(role);
-    }
-
-    /** The same call, as if somebody else had made it. */
-    public Call as(Caller other) {
-        return new Call(exchange.as(other), target, names);
+    public Principal principal() {
+        return exchange.principal();
     }
 
     public Optional<String> query(String name) {

@@ -24,6 +24,7 @@ public record ErrorAnswer(int status, String message, boolean json) {
     private static final Map<String, Rule> RULES = Map.ofEntries(
             Map.entry(NO_PAGE, new Rule(404, "")),
             Map.entry(FORBIDDEN, new Rule(403, "")),
+            Map.entry("USER_REMOVED", new Rule(403, "")),
             Map.entry("PREDEFINED_NETWORK", new Rule(403, "")),
             Map.entry("LOCAL_NETWORK", new Rule(403, "")),
             Map.entry("NOT_ATTACHABLE", new Rule(403, "not manually attachable")),
@@ -107,9 +108,5 @@ public record ErrorAnswer(int status, String message, boolean json) {
     /** Whether nothing is called so. */
     public static boolean isNotFound(SkepException refusal) {
         return of(refusal).status() == 404;
-    }
-
-    public static SkepException forbidden(String what, String needed, String who) {
-        return SkepException.user(FORBIDDEN, what + " needs the role " + needed, who);
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.skep.control.access.Principal;
 import org.skep.http.Caller;
 import org.skep.http.Connection;
 import org.skep.http.Exchange;
@@ -17,7 +18,7 @@ public final class Headed implements Exchange {
     private final Exchange exchange;
     private final Map<String, String> always;
     private final Runnable first;
-    private final Caller caller;
+
     private boolean begun;
 
     /** @param first runs before the answer begins */
@@ -25,19 +26,10 @@ public final class Headed implements Exchange {
         this.exchange = exchange;
         this.always = always;
         this.first = first;
-        this.caller = exchange.caller();
     }
 
-    private Headed(Headed exchange, Caller caller) {
-        this.exchange = exchange;
-        this.always = Map.of();
-        this.first = () -> {};
-        this.caller = caller;
-    }
-
-    /** The same exchange, as if somebody else had asked. */
-    Headed as(Caller other) {
-        return new Headed(this, other);
+    public Principal principal() {
+        return new Principal(caller().user(), caller().role());
     }
 
     /** Whether it is too late for another answer. */
@@ -101,7 +93,7 @@ public final class Headed implements Exchange {
 
     @Override
     public Caller caller() {
-        return caller;
+        return exchange.caller();
     }
 
     @Override

@@ -3,7 +3,7 @@ package org.skep.docker.api.call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.skep.api.command.Role;
+import org.skep.control.access.Permission;
 
 /**
  * One kind of call, and who may make it.
@@ -11,7 +11,7 @@ import org.skep.api.command.Role;
  * @param pattern its path, where {@code {}} stands for any step, and {@code {*}} for one or more
  * @param since the first version 1.x that has it
  */
-record Route(String method, List<String> pattern, int since, Role role, Action action) {
+record Route(String method, List<String> pattern, int since, Permission permission, Action action) {
 
     private static final String ONE = "{}";
     private static final String MANY = "{*}";

@@ -3,11 +3,9 @@ package org.skep.docker.api.call;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.skep.api.SkepException;
-import org.skep.api.command.Role;
+import org.skep.control.access.Permission;
 
 /** All calls that are answered here, and who may make them. */
 public final class Routes {
@@ -16,16 +14,16 @@ public final class Routes {
 
     /** What whoever may look may ask. */
     public Routes get(String pattern, Action action) {
-        return add("GET", pattern, Role.VIEWER, action);
+        return add("GET", pattern, Permission.READ, action);
     }
 
-    public Routes add(String method, String pattern, Role role, Action action) {
-        return add(method, pattern, ApiVersion.OLDEST.minor(), role, action);
+    public Routes add(String method, String pattern, Permission permission, Action action) {
+        return add(method, pattern, ApiVersion.OLDEST.minor(), permission, action);
     }
 
     /** @param since the first version 1.x that has it */
-    public Routes add(String method, String pattern, int since, Role role, Action action) {
-        all.add(new Route(method, List.of(pattern.substring(1).split("/")), since, role, action));
+    public Routes add(String method, String pattern, int since, Permission permission, Action action) {
+        all.add(new Route(method, List.of(pattern.substring(1).split("/")), since, permission, action));
         return this;
     }
 
@@ -51,19 +49,6 @@ public final class Routes {
                             + target.version(),
                     "");
         }
-        require(route.role(), exchange, () -> exchange.method() + " " + target.path());
-    }
-
-    /** @throws SkepException {@code FORBIDDEN} if the caller's role does not include another */
-    public static void require(Role needed, Headed exchange, Supplier<String> what) {
-        Role role = exchange.caller().role().get();
-        if (!role.includes(needed)) {
-            throw ErrorAnswer.forbidden(
-                    what.get(), word(needed), exchange.caller().user() + " is " + word(role));
-        }
-    }
-
-    private static String word(Role role) {
-        return role.name().toLowerCase(Locale.ROOT);
+        exchange.principal().require(route.permission(), () -> exchange.method() + " " + target.path());
     }
 }

@@ -22,6 +22,7 @@ final class ServerNames {
     private final ApiCertificates certificates;
     private final NodeConfig config;
     private Set<String> names = Set.of();
+    private long revision;
     private Optional<SSLContext> context = Optional.empty();
 
     ServerNames(ApiCertificates certificates, NodeConfig config) {
@@ -31,7 +32,9 @@ final class ServerNames {
 
     /** For a client that has come to this address. */
     synchronized SSLContext reachedAt(InetAddress address) {
-        if (context.isEmpty() || !names.contains(plain(address))) {
+        long present = certificates.revision();
+        if (context.isEmpty() || present != revision || !names.contains(plain(address))) {
+            revision = present;
             names = all();
             names.add(plain(address));
             context = Optional.of(certificates.server(names));

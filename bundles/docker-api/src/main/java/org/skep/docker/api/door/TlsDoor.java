@@ -15,11 +15,11 @@ import org.skep.api.command.Role;
 import org.skep.http.Caller;
 import org.skep.http.HttpServer;
 import org.skep.http.SocketListener;
-import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.NodeUsers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Docker's API at a port, for users with a certificate of this node. Nothing is said there without TLS. */
+/** Docker's API at a port, for users with a certificate. Nothing is said there without TLS. */
 final class TlsDoor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsDoor.class);
@@ -27,7 +27,7 @@ final class TlsDoor implements AutoCloseable {
     private static final String[] VERSIONS = {"TLSv1.3"};
 
     private final ServerNames names;
-    private final FileUsers users;
+    private final NodeUsers users;
     private final HttpServer http;
     private final ScheduledExecutorService timer;
     private final SocketListener listener;
@@ -36,7 +36,7 @@ final class TlsDoor implements AutoCloseable {
     TlsDoor(
             InetSocketAddress address,
             ServerNames names,
-            FileUsers users,
+            NodeUsers users,
             HttpServer http,
             ScheduledExecutorService timer)
             throws IOException {
@@ -82,8 +82,7 @@ final class TlsDoor implements AutoCloseable {
 
     /** Asked with every request: who was removed, or lost the certificate, is refused at once. */
     private Role role(String user, X509Certificate certificate) {
-        return users.role(user)
-                .filter(role -> users.accepts(user, certificate))
+        return users.role(user, certificate)
                 .orElseThrow(() -> SkepException.user(
                         "USER_REMOVED", "user '" + user + "' may not use this node with this certificate", ""));
     }

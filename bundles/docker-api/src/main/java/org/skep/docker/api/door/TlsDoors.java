@@ -16,7 +16,7 @@ import org.skep.api.node.ApiCertificates;
 import org.skep.api.node.Daemon;
 import org.skep.api.node.NodeConfig;
 import org.skep.http.HttpServer;
-import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.NodeUsers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +40,7 @@ public final class TlsDoors {
             @Reference NodeConfig config,
             @Reference Daemon daemon,
             @Reference ApiCertificates certificates,
-            @Reference FileUsers users,
+            @Reference NodeUsers users,
             @Reference HttpServer http) {
         ServerNames names = new ServerNames(certificates, config);
         for (InetSocketAddress address : config.apiDoors().addresses()) {

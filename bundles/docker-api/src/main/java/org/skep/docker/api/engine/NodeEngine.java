@@ -16,11 +16,11 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.api.command.Role;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.control.Control;
+import org.skep.control.access.Permission;
 import org.skep.docker.api.EngineAnswer;
 import org.skep.docker.api.EngineCalls;
 import org.skep.docker.api.call.ApiVersion;
@@ -28,7 +28,6 @@ import org.skep.docker.api.call.Attendance;
 import org.skep.docker.api.call.Call;
 import org.skep.docker.api.call.Headed;
 import org.skep.docker.api.call.OwnEngine;
-import org.skep.docker.api.call.Routes;
 import org.skep.docker.api.call.Target;
 import org.skep.http.Exchange;
 import org.skep.http.client.AnswerHead;
@@ -89,9 +88,9 @@ public final class NodeEngine implements EngineCalls {
         if (tasks.answerExec(call) || onlyInTasks(call, request)) {
             return;
         }
-        Routes.require(Permissions.needed(request), call.exchange(), () -> "\"" + request + "\"");
+        call.principal().require(Permissions.needed(request), () -> "\"" + request + "\"");
         if (Permissions.hasPsOptions(request, exchange.rawQuery())) {
-            Routes.require(Role.OPERATOR, call.exchange(), () -> "\"" + request + "\" with options for ps");
+            call.principal().require(Permission.EXEC, () -> "\"" + request + "\" with options for ps");
         }
         NetworkIds networks = NetworkIds.of(request, own);
         ApiVersion spoken;
@@ -108,9 +107,11 @@ public final class NodeEngine implements EngineCalls {
 
     /** Operators may run commands in tasks, and in no other container. */
     private boolean onlyInTasks(Call call, EngineRequest request) throws IOException {
-        return TaskAnswers.prepares(request)
-                && call.isFor(Role.OPERATOR)
-                && !call.isFor(Role.ADMIN)
+        if (!TaskAnswers.prepares(request)) {
+            return false;
+        }
+        call.principal().require(Permission.EXEC, () -> "\"" + request + "\"");
+        return !call.principal().has(Permission.MANAGE_ENGINE)
                 && tasks.answer(call, call.exchange().body().readNBytes(LARGEST));
     }
 

@@ -1,8 +1,9 @@
 package org.skep.docker.api.engine;
 
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.skep.api.command.Role;
+import org.skep.control.access.Permission;
 
 /**
  * Who may ask what of the engine. Whoever makes a container can be root on the host, and not every GET is harmless: only
@@ -16,21 +17,28 @@ final class Permissions {
             + "|/(networks|volumes)(/[^/]+)?"
             + "|/system/df|/info|/version|/events|/_ping)");
 
-    private static final Pattern OPERATORS = Pattern.compile("POST /(networks|volumes)/(create|prune)"
-            + "|POST /networks/[^/]+/(connect|disconnect)"
-            + "|(DELETE|PUT) /(networks|volumes)/[^/]+");
+    private static final Map<Permission, Pattern> OPERATORS = Map.of(
+            Permission.MANAGE_NETWORKS,
+                    Pattern.compile(
+                            "POST /networks/(create|prune|[^/]+/(connect|disconnect))|(DELETE|PUT) /networks/[^/]+"),
+            Permission.MANAGE_VOLUMES, Pattern.compile("POST /volumes/(create|prune)|(DELETE|PUT) /volumes/[^/]+"),
+            Permission.USE_REGISTRIES, Pattern.compile("POST /auth|GET /distribution/.+/json"));
 
     private static final Pattern PROCESSES = Pattern.compile("(GET|HEAD) /containers/[^/]+/top");
     private static final Set<String> NO_OPTIONS = Set.of("", "ps_args=");
 
     private Permissions() {}
 
-    static Role needed(EngineRequest request) {
+    static Permission needed(EngineRequest request) {
         String asked = request.toString();
         if (VIEWERS.matcher(asked).matches()) {
-            return Role.VIEWER;
+            return Permission.READ;
         }
-        return OPERATORS.matcher(asked).matches() ? Role.OPERATOR : Role.ADMIN;
+        return OPERATORS.entrySet().stream()
+                .filter(entry -> entry.getValue().matcher(asked).matches())
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(Permission.MANAGE_ENGINE);
     }
 
     /**

@@ -12,12 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.api.command.Role;
 import org.skep.control.Control;
+import org.skep.control.access.Permission;
 import org.skep.docker.api.call.Attendance;
 import org.skep.docker.api.call.Call;
 import org.skep.docker.api.call.ErrorAnswer;
-import org.skep.docker.api.call.Routes;
 import org.skep.docker.api.swarm.LogCalls;
 import org.skep.docker.json.JsonReader;
 import org.skep.docker.json.JsonValue;
@@ -120,10 +119,8 @@ final class TaskAnswers {
     }
 
     private String prepare(Call call, Task task, JsonValue wanted) {
-        // only an admin may say what such tasks run
-        if (task.getSpec().getContainer().hasHost()) {
-            Routes.require(Role.ADMIN, call.exchange(), () -> "a command in a task with access to its host");
-        }
+        // The leader checks this too, but a detached command could not report the refusal.
+        swarm().hostAccess().modifyTask(task);
         List<String> command = texts(wanted, "Cmd");
         if (command.isEmpty()) {
             throw SkepException.user("INVALID_ARGUMENT", "No exec command specified", "Cmd");
@@ -173,7 +170,7 @@ final class TaskAnswers {
     boolean answerExec(Call call) throws IOException {
         List<String> steps = call.target().steps();
         TaskExec exec = steps.size() == 3 && steps.get(0).equals("exec") ? execs.get(steps.get(1)) : null;
-        if (exec == null || !exec.isOf(call.by().getUser()) || !call.isFor(Role.OPERATOR)) {
+        if (exec == null || !exec.isOf(call.by().getUser()) || !call.principal().has(Permission.EXEC)) {
             return false;
         }
         switch (call.exchange().method() + " " + steps.get(2)) {

@@ -1,6 +1,6 @@
 package org.skep.docker.api.swarm;
 
-import static org.skep.api.command.Role.OPERATOR;
+import static org.skep.control.access.Permission.MANAGE_NETWORKS;
 
 import java.io.IOException;
 import java.util.List;
@@ -23,8 +23,8 @@ import org.skep.protocol.Network;
 public record AttachmentCalls(NetworkCalls networks) {
 
     public void offer(Routes routes) {
-        routes.add("POST", "/networks/{}/connect", OPERATOR, this::connect)
-                .add("POST", "/networks/{}/disconnect", OPERATOR, this::disconnect);
+        routes.add("POST", "/networks/{}/connect", MANAGE_NETWORKS, this::connect)
+                .add("POST", "/networks/{}/disconnect", MANAGE_NETWORKS, this::disconnect);
     }
 
     private void connect(Call call) throws IOException, InterruptedException {

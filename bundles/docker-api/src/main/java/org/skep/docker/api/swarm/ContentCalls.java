@@ -1,7 +1,7 @@
 package org.skep.docker.api.swarm;
 
-import static org.skep.api.command.Role.OPERATOR;
-import static org.skep.api.command.Role.VIEWER;
+import static org.skep.control.access.Permission.MANAGE_SECRETS;
+import static org.skep.control.access.Permission.READ;
 
 import java.io.IOException;
 import java.util.List;
@@ -28,29 +28,29 @@ public record ContentCalls(Control control, Reads reads) {
     private static final int TEMPLATES = 37;
 
     public void offer(Routes routes) {
-        routes.add("GET", "/secrets", SECRETS, VIEWER, reads.of(this::secrets))
+        routes.add("GET", "/secrets", SECRETS, READ, reads.of(this::secrets))
                 .add(
                         "GET",
                         "/secrets/{}",
                         SECRETS,
-                        VIEWER,
+                        READ,
                         reads.of(call -> ContentTree.of(control.secrets().get(call.name()))))
-                .add("POST", "/secrets/create", SECRETS, OPERATOR, this::createSecret)
-                .add("POST", "/secrets/{}/update", SECRETS, OPERATOR, this::updateSecret)
-                .add("DELETE", "/secrets/{}", SECRETS, OPERATOR, call -> {
+                .add("POST", "/secrets/create", SECRETS, MANAGE_SECRETS, this::createSecret)
+                .add("POST", "/secrets/{}/update", SECRETS, MANAGE_SECRETS, this::updateSecret)
+                .add("DELETE", "/secrets/{}", SECRETS, MANAGE_SECRETS, call -> {
                     control.secrets().remove(call.name());
                     call.done(204);
                 })
-                .add("GET", "/configs", CONFIGS, VIEWER, reads.of(this::configs))
+                .add("GET", "/configs", CONFIGS, READ, reads.of(this::configs))
                 .add(
                         "GET",
                         "/configs/{}",
                         CONFIGS,
-                        VIEWER,
+                        READ,
                         reads.of(call -> ContentTree.of(control.configs().get(call.name()))))
-                .add("POST", "/configs/create", CONFIGS, OPERATOR, this::createConfig)
-                .add("POST", "/configs/{}/update", CONFIGS, OPERATOR, this::updateConfig)
-                .add("DELETE", "/configs/{}", CONFIGS, OPERATOR, call -> {
+                .add("POST", "/configs/create", CONFIGS, MANAGE_SECRETS, this::createConfig)
+                .add("POST", "/configs/{}/update", CONFIGS, MANAGE_SECRETS, this::updateConfig)
+                .add("DELETE", "/configs/{}", CONFIGS, MANAGE_SECRETS, call -> {
                     control.configs().remove(call.name());
                     call.done(204);
                 });

@@ -10,8 +10,10 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.UnaryOperator;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
+import org.skep.control.access.Permission;
 import org.skep.docker.api.EngineAnswer;
 import org.skep.docker.api.call.Attendance;
 import org.skep.docker.api.call.Call;
@@ -31,13 +33,16 @@ public record EventCalls(Control control, Swarm swarm, OwnEngine engine, Attenda
         Optional<Instant> since = call.query("since").flatMap(Moments::parse);
         Optional<Instant> until = call.query("until").flatMap(Moments::parse);
         boolean manager = new Membership(swarm).isManager();
-        // Those of the engine are passed on as they are; where nobody is a manager, it says why there are none.
+        UnaryOperator<String> visible =
+                call.principal().has(Permission.EXEC) ? UnaryOperator.identity() : EngineEvents::withoutExecArguments;
+
+        // Those of the engine are passed on; where nobody is a manager, it says why there are none.
         try (EngineAnswer local = filter.concernsEngine()
                         ? engine.open("/events?" + call.exchange().rawQuery(), manager)
                         : EngineAnswer.NONE;
                 OutputStream stream = call.stream("application/json")) {
             attendance.until(call.exchange(), () -> {
-                CompletableFuture<Void> other = attendance.beside(() -> copy(local, stream));
+                CompletableFuture<Void> other = attendance.beside(() -> copy(local, stream, visible));
                 if (manager) {
                     Thread following = Thread.currentThread();
                     if (local != EngineAnswer.NONE && until.isEmpty()) {
@@ -72,11 +77,11 @@ public record EventCalls(Control control, Swarm swarm, OwnEngine engine, Attenda
         }
     }
 
-    private static void copy(EngineAnswer from, OutputStream stream) {
+    private static void copy(EngineAnswer from, OutputStream stream, UnaryOperator<String> visible) {
         try {
             BufferedReader lines = new BufferedReader(new InputStreamReader(from.body(), StandardCharsets.UTF_8));
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                write(stream, (line + "\n").getBytes(StandardCharsets.UTF_8));
+                write(stream, (visible.apply(line) + "\n").getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

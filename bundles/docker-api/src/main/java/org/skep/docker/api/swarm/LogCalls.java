@@ -1,6 +1,6 @@
 package org.skep.docker.api.swarm;
 
-import static org.skep.api.command.Role.VIEWER;
+import static org.skep.control.access.Permission.READ;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,7 +26,7 @@ public record LogCalls(Control control, Attendance attendance) {
     private static final int TYPED_STREAMS = 42;
 
     public void offer(Routes routes) {
-        routes.add("GET", "/services/{}/logs", SERVICES, VIEWER, call -> {
+        routes.add("GET", "/services/{}/logs", SERVICES, READ, call -> {
                     var service = control.services().get(call.name());
                     read(call, service.getId(), service.getSpec().getTask());
                 })
@@ -34,7 +34,7 @@ public record LogCalls(Control control, Attendance attendance) {
                         "GET",
                         "/tasks/{}/logs",
                         TASKS,
-                        VIEWER,
+                        READ,
                         call -> read(call, control.tasks().get(call.name())));
     }
 

@@ -1,10 +1,11 @@
 package org.skep.docker.api.swarm;
 
-import static org.skep.api.command.Role.OPERATOR;
+import static org.skep.control.access.Permission.MANAGE_NETWORKS;
 
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,9 +57,9 @@ public record NetworkCalls(
     public void offer(Routes routes) {
         routes.get("/networks", reads.of(this::list))
                 .get("/networks/{}", this::inspect)
-                .add("POST", "/networks/create", OPERATOR, this::create)
-                .add("POST", "/networks/prune", OPERATOR, this::prune)
-                .add("DELETE", "/networks/{}", OPERATOR, this::remove);
+                .add("POST", "/networks/create", MANAGE_NETWORKS, this::create)
+                .add("POST", "/networks/prune", MANAGE_NETWORKS, this::prune)
+                .add("DELETE", "/networks/{}", MANAGE_NETWORKS, this::remove);
     }
 
     /** Whether a client means the network with this ID. */
@@ -174,10 +175,21 @@ public record NetworkCalls(
             }
             call.answer(201, Map.of("Id", network.getId(), "Warning", ""));
         } else {
+            control.hostAccess()
+                    .createNetwork(wanted.get("Name").map(JsonValue::text).orElse(""), driver);
             call.answer(
                     201,
-                    engine.change("POST", "/networks/create", wanted.value()).value());
+                    engine.change("POST", "/networks/create", withDriver(wanted, driver))
+                            .value());
         }
+    }
+
+    /** The engine must use the driver that was checked, even if the request spells the field in two ways. */
+    private static Map<Object, Object> withDriver(JsonValue wanted, String driver) {
+        Map<Object, Object> network = new LinkedHashMap<>((Map<?, ?>) wanted.value());
+        network.keySet().removeIf(name -> "Driver".equalsIgnoreCase(String.valueOf(name)));
+        network.put("Driver", driver);
+        return network;
     }
 
     private void remove(Call call) throws IOException, InterruptedException {

@@ -1,6 +1,6 @@
 package org.skep.docker.api.swarm;
 
-import static org.skep.api.command.Role.ADMIN;
+import static org.skep.control.access.Permission.MANAGE_NODES;
 
 import java.io.IOException;
 import java.util.List;
@@ -20,8 +20,8 @@ public record NodeCalls(Control control, Reads reads) {
     public void offer(Routes routes) {
         routes.get("/nodes", reads.of(this::list))
                 .get("/nodes/{}", reads.of(call -> NodeTree.of(control.nodes().get(call.name()))))
-                .add("POST", "/nodes/{}/update", ADMIN, this::update)
-                .add("DELETE", "/nodes/{}", ADMIN, this::remove);
+                .add("POST", "/nodes/{}/update", MANAGE_NODES, this::update)
+                .add("DELETE", "/nodes/{}", MANAGE_NODES, this::remove);
     }
 
     private List<?> list(Call call) {

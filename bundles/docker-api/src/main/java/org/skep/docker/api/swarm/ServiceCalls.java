@@ -1,7 +1,6 @@
 package org.skep.docker.api.swarm;
 
-import static org.skep.api.command.Role.ADMIN;
-import static org.skep.api.command.Role.OPERATOR;
+import static org.skep.control.access.Permission.MANAGE_SERVICES;
 
 import java.io.IOException;
 import java.util.HashMap;
@@ -42,9 +41,9 @@ public record ServiceCalls(Control control, OwnEngine engine, Reads reads) {
     public void offer(Routes routes) {
         routes.get("/services", reads.of(this::list))
                 .get("/services/{}", reads.of(this::inspect))
-                .add("POST", "/services/create", OPERATOR, this::create)
-                .add("POST", "/services/{}/update", OPERATOR, this::update)
-                .add("DELETE", "/services/{}", OPERATOR, this::remove);
+                .add("POST", "/services/create", MANAGE_SERVICES, this::create)
+                .add("POST", "/services/{}/update", MANAGE_SERVICES, this::update)
+                .add("DELETE", "/services/{}", MANAGE_SERVICES, this::remove);
     }
 
     private List<?> list(Call call) {
@@ -124,7 +123,6 @@ public record ServiceCalls(Control control, OwnEngine engine, Reads reads) {
     private void create(Call call) throws IOException {
         ServiceSpec spec = new RegistryLogin(control)
                 .apply(call, new ServiceNetworks(engine).ofSwarm(ServiceTree.spec(wanted(call))));
-        checkHostAccess(call, ServiceSpec.getDefaultInstance(), spec);
         Service service = control.services().create(spec, call.by());
         Map<String, Object> answer = new HashMap<>();
         answer.put("ID", service.getId());
@@ -143,27 +141,14 @@ public record ServiceCalls(Control control, OwnEngine engine, Reads reads) {
                 throw SkepException.user(
                         "INVALID_ARGUMENT", "invalid value '" + rollback.get() + "' of rollback", "previous or none");
             }
-            checkHostAccess(call, service.getSpec(), service.getPreviousSpec());
             control.services().rollback(service.getId(), version, OptionalLong.empty(), call.by());
         } else {
             ServiceSpec spec = new RegistryLogin(control).apply(call, OwnFields.kept(service.getSpec(), wanted));
-            checkHostAccess(call, service.getSpec(), spec);
             control.services().update(service.getId(), version, spec, call.by());
         }
         Map<String, Object> answer = new HashMap<>();
         answer.put("Warnings", null);
         call.answer(answer);
-    }
-
-    /** Only an admin may give tasks privileges, devices and namespaces of their hosts, or change what such tasks run. */
-    private static void checkHostAccess(Call call, ServiceSpec before, ServiceSpec after) {
-        if (after.getTask().getContainer().hasHost() && !after.getTask().equals(before.getTask())) {
-            Routes.require(
-                    ADMIN,
-                    call.exchange(),
-                    () -> "service " + after.getAnnotations().getName()
-                            + " gets privileges, devices or namespaces of its hosts, which");
-        }
     }
 
     private void remove(Call call) throws IOException {

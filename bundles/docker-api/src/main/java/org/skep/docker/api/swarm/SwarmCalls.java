@@ -1,6 +1,6 @@
 package org.skep.docker.api.swarm;
 
-import static org.skep.api.command.Role.ADMIN;
+import static org.skep.control.access.Permission.MANAGE_SWARM;
 
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -29,12 +29,12 @@ public record SwarmCalls(Control control, Swarm swarm) {
 
     public void offer(Routes routes) {
         routes.get("/swarm", this::inspect)
-                .add("POST", "/swarm/init", ADMIN, this::init)
-                .add("POST", "/swarm/join", ADMIN, this::join)
-                .add("POST", "/swarm/leave", ADMIN, this::leave)
-                .add("POST", "/swarm/update", ADMIN, this::update)
-                .add("GET", "/swarm/unlockkey", ADMIN, this::unlockKey)
-                .add("POST", "/swarm/unlock", ADMIN, this::unlock);
+                .add("POST", "/swarm/init", MANAGE_SWARM, this::init)
+                .add("POST", "/swarm/join", MANAGE_SWARM, this::join)
+                .add("POST", "/swarm/leave", MANAGE_SWARM, this::leave)
+                .add("POST", "/swarm/update", MANAGE_SWARM, this::update)
+                .add("GET", "/swarm/unlockkey", MANAGE_SWARM, this::unlockKey)
+                .add("POST", "/swarm/unlock", MANAGE_SWARM, this::unlock);
     }
 
     /** Only admins get to see the tokens. */
@@ -50,7 +50,9 @@ public record SwarmCalls(Control control, Swarm swarm) {
     }
 
     private String token(Call call, NodeRole role) {
-        return call.isFor(ADMIN) ? control.clusters().joinToken(role, false).token() : "";
+        return call.principal().has(MANAGE_SWARM)
+                ? control.clusters().joinToken(role, false).token()
+                : "";
     }
 
     private void init(Call call) throws IOException, InterruptedException {
@@ -131,8 +133,19 @@ public record SwarmCalls(Control control, Swarm swarm) {
         Clusters clusters = control.clusters();
         Cluster present = clusters.get();
         ClusterSpec spec = ClusterTree.spec(wanted, present.getSpec());
-        clusters.update(version, complete(spec, present.getSpec()));
-        WantedRoot.of(wanted).replace(present, clusters);
+        if (unlockKey && !spec.getEncryptionConfig().getAutoLockManagers()) {
+            // Checked first: the update would turn autolock off before the rotation fails.
+            throw SkepException.state(
+                    "NOT_AUTOLOCKED",
+                    "cannot rotate the unlock key: the specification in the request has autolock off",
+                    "send the whole specification, with EncryptionConfig.AutoLockManagers set to true");
+        }
+        WantedRoot root = WantedRoot.of(wanted);
+        if (root.differsFrom(present)) {
+            clusters.updateAndRotateRoot(version, complete(spec, present.getSpec()), root.signer(), root.count());
+        } else {
+            clusters.update(version, complete(spec, present.getSpec()));
+        }
         if (worker) {
             clusters.joinToken(NodeRole.NODE_ROLE_WORKER, true);
         }

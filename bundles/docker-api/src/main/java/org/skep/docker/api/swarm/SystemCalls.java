@@ -11,10 +11,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.skep.api.SkepException;
-import org.skep.api.command.Role;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
+import org.skep.control.access.Permission;
 import org.skep.docker.api.call.ApiVersion;
 import org.skep.docker.api.call.Call;
 import org.skep.docker.api.call.OwnEngine;
@@ -35,7 +35,7 @@ public record SystemCalls(
 
     public void offer(Routes routes) {
         routes.get("/_ping", this::ping)
-                .add("HEAD", "/_ping", Role.VIEWER, this::ping)
+                .add("HEAD", "/_ping", Permission.READ, this::ping)
                 .get("/version", reads.of(call -> version()))
                 .get("/info", reads.of(call -> info()));
     }

@@ -1,6 +1,6 @@
 package org.skep.docker.api.swarm;
 
-import static org.skep.api.command.Role.OPERATOR;
+import static org.skep.control.access.Permission.MANAGE_VOLUMES;
 
 import java.io.IOException;
 import java.time.Instant;
@@ -15,6 +15,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.control.Volumes;
+import org.skep.control.access.Permission;
 import org.skep.docker.api.call.Call;
 import org.skep.docker.api.call.ErrorAnswer;
 import org.skep.docker.api.call.Filters;
@@ -46,12 +47,12 @@ public record VolumeCalls(Control control, Membership membership, OwnEngine engi
     public void offer(Routes routes) {
         routes.get("/volumes", reads.of(this::list))
                 .get("/volumes/{}", this::inspect)
-                .add("POST", "/volumes/create", OPERATOR, this::create)
-                .add("POST", "/volumes/prune", OPERATOR, this::prune)
-                .add("PUT", "/volumes/{}", OPERATOR, call -> {
+                .add("POST", "/volumes/create", MANAGE_VOLUMES, this::create)
+                .add("POST", "/volumes/prune", MANAGE_VOLUMES, this::prune)
+                .add("PUT", "/volumes/{}", MANAGE_VOLUMES, call -> {
                     throw SkepException.user("NOT_SUPPORTED", "cluster volumes are not supported", "");
                 })
-                .add("DELETE", "/volumes/{}", OPERATOR, this::remove);
+                .add("DELETE", "/volumes/{}", MANAGE_VOLUMES, this::remove);
     }
 
     private Object list(Call call) {
@@ -124,11 +125,13 @@ public record VolumeCalls(Control control, Membership membership, OwnEngine engi
     /** A driver that only one of both places has makes the volume there. */
     private void create(Call call) throws IOException {
         JsonValue wanted = call.body();
+        Object forEngine =
+                call.principal().has(Permission.HOST_ACCESS) ? wanted.value() : authorized(VolumeTree.spec(wanted));
         Optional<Object> local = Optional.empty();
         SkepException refusal = null;
         try {
             local = Optional.of(
-                    engine.change("POST", "/volumes/create", wanted.value()).value());
+                    engine.change("POST", "/volumes/create", forEngine).value());
         } catch (SkepException e) {
             if (OwnEngine.isAway(e)) {
                 throw e;
@@ -150,6 +153,20 @@ public record VolumeCalls(Control control, Membership membership, OwnEngine engi
             throw refusal;
         }
         call.answer(201, local.get());
+    }
+
+    /** Only what was checked goes to the engine, which would merge fields whose names differ in case. */
+    private Map<String, Object> authorized(VolumeSpec spec) {
+        control.hostAccess().createVolume(spec.getAnnotations().getName(), spec.getDriver());
+        return Map.of(
+                "Name",
+                spec.getAnnotations().getName(),
+                "Labels",
+                spec.getAnnotations().getLabelsMap(),
+                "Driver",
+                spec.getDriver().getName(),
+                "DriverOpts",
+                spec.getDriver().getOptionsMap());
     }
 
     /** Without a name, the engine has found one. */

@@ -32,13 +32,9 @@ record WantedRoot(Optional<Clusters.Signer> signer, long count) {
         return spec.at("CAConfig." + name).map(JsonValue::text).orElse("");
     }
 
-    /** Begins to replace the root if it is not the wanted one. */
-    void replace(Cluster present, Clusters clusters) {
-        boolean another = signer.map(own -> !isRoot(own.certificate(), present.getRootCa()))
+    boolean differsFrom(Cluster present) {
+        return signer.map(own -> !isRoot(own.certificate(), present.getRootCa()))
                 .orElse(count != 0 && count != present.getSpec().getCaConfig().getForceRotate());
-        if (another) {
-            clusters.rotateRoot(signer, count);
-        }
     }
 
     private static boolean isRoot(String wanted, RootCA root) {

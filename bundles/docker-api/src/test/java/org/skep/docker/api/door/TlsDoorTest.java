@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,10 +32,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.command.Role;
 import org.skep.api.node.ApiCertificates;
 import org.skep.api.node.NodeConfig;
+import org.skep.control.access.UserRules;
 import org.skep.http.server.BlockingServer;
+import org.skep.pki.UserCertificates;
 import org.skep.pki.door.LocalApiCertificates;
 import org.skep.pki.x509.Pem;
+import org.skep.protocol.AccessFiles;
+import org.skep.protocol.access.NodeAccess;
+import org.skep.protocol.access.SwarmAccess;
 import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.NodeUsers;
 
 /** Who comes in with a certificate, and who does not. Nobody answers behind the door: 404 is as far as one gets. */
 @Timeout(60)
@@ -61,7 +68,7 @@ class TlsDoorTest {
         door = new TlsDoor(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 new ServerNames(certificates, config),
-                users,
+                new NodeUsers(users),
                 new BlockingServer(),
                 timer);
         users.add("alice", Role.VIEWER);
@@ -182,5 +189,26 @@ class TlsDoorTest {
 
     private static byte[] bytes(Map<String, String> files, String name) {
         return files.get(name).getBytes(StandardCharsets.US_ASCII);
+    }
+
+    @Test
+    void aCertificateOfTheSwarmWorksBesideThoseOfTheNode() throws Exception {
+        Map<String, String> local = certify("alice");
+        SwarmAccess.Builder access = SwarmAccess.newBuilder();
+        ApiCertificates.Issued issued = UserCertificates.issue(access, "bob", Instant.now());
+        access.addUsersBuilder().setName("bob").addCredentials(UserRules.credential(issued.certificate()));
+        Path copy = new AccessFiles(state).swarmFile();
+        Files.write(copy, NodeAccess.newBuilder().setAccess(access).build().toByteArray());
+
+        certificates.trustSwarm(
+                access.getCaCert().toByteArray(), access.getCaKey().toByteArray());
+
+        assertThat(ask(issued.files(), LATEST)).isEqualTo(INSIDE);
+        assertThat(ask(local, LATEST)).isEqualTo(INSIDE);
+        assertThat(ask(UserCertificates.issue(access, "bob", Instant.now()).files(), LATEST))
+                .as("signed by the CA, but not registered")
+                .isEqualTo(REFUSED);
+        Files.delete(copy);
+        assertThat(ask(issued.files(), LATEST)).isEqualTo(REFUSED);
     }
 }

@@ -34,7 +34,8 @@ class PermissionsTest {
         "POST, /new/things, ADMIN",
     })
     void whoMay(String method, String path, Role role) {
-        assertThat(Permissions.needed(new EngineRequest(method, Target.of("/v1.41" + path))))
+        assertThat(Permissions.needed(new EngineRequest(method, Target.of("/v1.41" + path)))
+                        .role())
                 .isEqualTo(role);
     }
 

@@ -21,9 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.control.Control;
+import org.skep.control.HostAccessGuard;
 import org.skep.control.Logs;
 import org.skep.control.Reach;
 import org.skep.control.Tasks;
+import org.skep.docker.api.testing.Partly;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.LogMessage;
 import org.skep.protocol.LogStream;
@@ -108,7 +110,15 @@ class TaskContainersTest {
                 .setData(ByteString.copyFromUtf8(
                         "the last " + query.tail() + " of " + reference + " to " + query.until()))
                 .build());
-        Map<String, Object> parts = Map.of("tasks", tasks, "logs", logs, "reach", command);
+        Map<String, Object> parts = Map.of(
+                "tasks",
+                tasks,
+                "logs",
+                logs,
+                "reach",
+                command,
+                "hostAccess",
+                Partly.a(HostAccessGuard.class, Map.of("modifyTask", args -> null)));
         return (Control) Proxy.newProxyInstance(
                 Control.class.getClassLoader(),
                 new Class<?>[] {Control.class},

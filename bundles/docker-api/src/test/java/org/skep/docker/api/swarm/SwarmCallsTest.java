@@ -41,9 +41,14 @@ class SwarmCallsTest {
         Clusters clusters = Partly.a(
                 Clusters.class,
                 Map.of(
-                        "get", args -> cluster,
-                        "update", args -> cluster,
-                        "rotateRoot", args -> rotations.add(List.of(args)) ? null : null));
+                        "get",
+                        args -> cluster,
+                        "update",
+                        args -> cluster = cluster.toBuilder()
+                                .setSpec((ClusterSpec) args[1])
+                                .build(),
+                        "updateAndRotateRoot",
+                        args -> rotations.add(List.of(args[2], args[3])) ? null : null));
         Swarm swarm = Partly.a(Swarm.class, Map.of("init", args -> created.add((Swarm.Creation) args[0]) ? "n1" : ""));
         new SwarmCalls(Partly.a(Control.class, Map.of("clusters", args -> clusters)), swarm).offer(routes);
     }
@@ -108,5 +113,30 @@ class SwarmCallsTest {
         assertThatThrownBy(() -> post("/swarm/init", "{\"Spec\":{\"CAConfig\":{\"SigningCACert\":\"c\"}}}"))
                 .isInstanceOf(SkepException.class)
                 .hasMessageContaining("root CA of your own");
+    }
+
+    @Test
+    void aRefusedRotationOfTheUnlockKeyLeavesAutolockOn() {
+        Cluster.Builder locked = cluster.toBuilder();
+        locked.getSpecBuilder().getEncryptionConfigBuilder().setAutoLockManagers(true);
+        cluster = locked.build();
+
+        assertThatThrownBy(() -> post("/swarm/update?version=1&rotateManagerUnlockKey=true", "{}"))
+                .hasMessageContaining("cannot rotate the unlock key");
+
+        assertThat(cluster).isEqualTo(locked.build());
+    }
+
+    @Test
+    void anUpdateKeepsOperatorsRestricted() throws Exception {
+        cluster = cluster.toBuilder()
+                .setSpec(cluster.getSpec().toBuilder().setRestrictOperators(true))
+                .build();
+
+        post("/swarm/update?version=1", "{\"Orchestration\":{\"TaskHistoryRetentionLimit\":9}}");
+
+        assertThat(cluster.getSpec().getOrchestration().getTaskHistoryRetentionLimit())
+                .isEqualTo(9);
+        assertThat(cluster.getSpec().getRestrictOperators()).isTrue();
     }
 }

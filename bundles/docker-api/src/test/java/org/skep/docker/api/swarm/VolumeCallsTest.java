@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.control.Control;
+import org.skep.control.HostAccessGuard;
 import org.skep.control.Services;
 import org.skep.control.Swarm;
 import org.skep.control.Volumes;
@@ -53,7 +54,15 @@ class VolumeCallsTest {
         Swarm.Status status = new Swarm.Status(
                 Swarm.State.ACTIVE, "n1", "c1", true, true, "", "", "", Optional.empty(), List.of(), "a", "docker", "");
         new VolumeCalls(
-                        Partly.a(Control.class, Map.of("volumes", args -> volumes, "services", args -> services)),
+                        Partly.a(
+                                Control.class,
+                                Map.of(
+                                        "volumes",
+                                        args -> volumes,
+                                        "services",
+                                        args -> services,
+                                        "hostAccess",
+                                        args -> Partly.a(HostAccessGuard.class, Map.of("createVolume", none -> null)))),
                         new Membership(Partly.a(Swarm.class, Map.of("membership", args -> status))),
                         new OwnEngine(() -> Partly.a(EngineCalls.class, Map.of("ask", args -> ask()))),
                         new Reads(new RecentAnswers()))

@@ -1,0 +1,22 @@
+package org.skep.control;
+
+import org.skep.protocol.Driver;
+import org.skep.protocol.Task;
+
+/**
+ * Applies the rules for host access to actions on this node's engine, which do not pass through the leader. Every method
+ * throws {@code FORBIDDEN} if the caller may not go on.
+ */
+public interface HostAccessGuard {
+
+    void createVolume(String name, Driver driver);
+
+    void createNetwork(String name, String driver);
+
+    void buildImage(String name);
+
+    /** Before running a command in a task or copying files into it. */
+    void modifyTask(Task task);
+
+    void readFiles(Task task);
+}

@@ -1,0 +1,101 @@
+package org.skep.control.access;
+
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.skep.api.SkepException;
+import org.skep.api.command.Role;
+import org.skep.protocol.access.SwarmAccess;
+import org.skep.protocol.access.SwarmUser;
+import org.skep.protocol.access.UserCredential;
+import org.skep.protocol.access.UserRole;
+
+/** What local users and users of the swarm have in common. */
+public final class UserRules {
+
+    /** The user of the daemon's own client and sockets; always an admin. */
+    public static final String LOCAL = "local";
+
+    /** The type of a credential that is a certificate. */
+    public static final String CERTIFICATE = "x509";
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,31}");
+
+    private UserRules() {}
+
+    public static boolean isName(String name) {
+        return NAME.matcher(name).matches();
+    }
+
+    /** Checks the name of a new user. */
+    public static void checkName(String name) {
+        if (name.equals(LOCAL)) {
+            throw SkepException.user("USER_NAME_TAKEN", "the name 'local' belongs to the daemon's own client", "");
+        }
+        if (!isName(name)) {
+            throw SkepException.user(
+                    "USER_NAME_INVALID",
+                    "'" + name + "' is not a user name",
+                    "letters, digits, '_', '.' and '-', at most 32, starting with a letter, digit or '_'");
+        }
+    }
+
+    public static SkepException unknown(String name) {
+        return SkepException.user("USER_UNKNOWN", "there is no user '" + name + "'", "see 'user ls'");
+    }
+
+    public static SkepException exists(String name) {
+        return SkepException.user("USER_NAME_TAKEN", "user '" + name + "' exists already", "");
+    }
+
+    public static SkepException keyExists(String name, String fingerprint) {
+        return SkepException.user("KEY_EXISTS", "user '" + name + "' has the key " + fingerprint + " already", "");
+    }
+
+    public static UserCredential credential(X509Certificate certificate) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
+            return UserCredential.newBuilder()
+                    .setType(CERTIFICATE)
+                    .setFingerprint(
+                            "SHA256:" + Base64.getEncoder().withoutPadding().encodeToString(digest))
+                    .setComment("until "
+                            + LocalDate.ofInstant(certificate.getNotAfter().toInstant(), ZoneOffset.UTC))
+                    .build();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    public static Optional<SwarmUser> find(SwarmAccess access, String name) {
+        return access.getUsersList().stream()
+                .filter(user -> user.getName().equals(name))
+                .findFirst();
+    }
+
+    /** A role of a later version counts as the lowest role. */
+    public static Role role(UserRole role) {
+        return switch (role) {
+            case USER_ROLE_ADMIN -> Role.ADMIN;
+            case USER_ROLE_OPERATOR -> Role.OPERATOR;
+            case USER_ROLE_VIEWER, UNRECOGNIZED -> Role.VIEWER;
+        };
+    }
+
+    public static UserRole stored(Role role) {
+        return switch (role) {
+            case ADMIN -> UserRole.USER_ROLE_ADMIN;
+            case OPERATOR -> UserRole.USER_ROLE_OPERATOR;
+            case VIEWER -> UserRole.USER_ROLE_VIEWER;
+        };
+    }
+
+    public static Role lower(Role one, Role other) {
+        return one.includes(other) ? other : one;
+    }
+}

@@ -1,0 +1,41 @@
+package org.skep.control.client;
+
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import org.skep.control.access.Principal;
+import org.skep.control.access.UserRules;
+import org.skep.control.local.Authorization;
+import org.skep.control.local.LocalControl;
+import org.skep.protocol.access.CallerIdentity;
+
+/** Sends the identity of a user with every call. */
+record CallerInterceptor(Principal caller, AskedNode node, LocalControl local) implements ClientInterceptor {
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        CallerIdentity identity = CallerIdentity.newBuilder()
+                .setUser(caller.user())
+                .setRole(UserRules.stored(caller.role().get()))
+                .setSwarmUser(!node.hasLocalUser(caller.user()))
+                .build();
+        return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+            @Override
+            public void start(Listener<A> listener, Metadata headers) {
+                headers.put(Authorization.HEADER, identity);
+                super.start(listener, headers);
+            }
+
+            @Override
+            public void sendMessage(Q request) {
+                local.authorizeForOlderLeader(caller, (Message) request);
+                super.sendMessage(request);
+            }
+        };
+    }
+}

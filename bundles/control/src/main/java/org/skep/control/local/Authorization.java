@@ -1,0 +1,78 @@
+package org.skep.control.local;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.protobuf.ProtoUtils;
+import java.util.Optional;
+import org.skep.api.SkepException;
+import org.skep.api.command.Role;
+import org.skep.control.access.Principal;
+import org.skep.control.access.UserRules;
+import org.skep.protocol.access.CallerIdentity;
+import org.skep.rpc.RemoteErrors;
+import org.skep.store.View;
+
+/** The user on whose behalf the leader serves a call, and the method that was called. */
+public record Authorization(CallerIdentity caller, MethodDescriptor<?, ?> method) {
+
+    public static final Metadata.Key<CallerIdentity> HEADER =
+            Metadata.Key.of("skep-caller-bin", ProtoUtils.metadataMarshaller(CallerIdentity.getDefaultInstance()));
+
+    private static final Context.Key<Authorization> CURRENT = Context.key("skep-authorization");
+
+    /** Empty for the daemon's own calls. */
+    static Optional<Authorization> current() {
+        return Optional.ofNullable(CURRENT.get());
+    }
+
+    /**
+     * Authorizes the call in the state on which it is decided, so that no change follows the removal of its user.
+     *
+     * @return the caller, with the role that it has in this state
+     * @throws SkepException {@code FORBIDDEN} or {@code USER_REMOVED}
+     */
+    Principal check(View view) {
+        Role stated = UserRules.role(caller.getRole());
+        return check(caller.getSwarmUser() ? UserRules.lower(stated, storedRole(view)) : stated);
+    }
+
+    private Principal check(Role role) {
+        Principal principal = new Principal(caller.getUser(), () -> role);
+        principal.require(MethodPermissions.of(method), () -> "the call " + method.getBareMethodName());
+        return principal;
+    }
+
+    private Role storedRole(View view) {
+        return view.cluster()
+                .flatMap(cluster -> UserRules.find(cluster.getAccess(), caller.getUser()))
+                .map(user -> UserRules.role(user.getRole()))
+                .orElseThrow(() -> SkepException.user(
+                        "USER_REMOVED", "user '" + caller.getUser() + "' was removed from the swarm", ""));
+    }
+
+    /** Makes the caller known to the method. It also covers methods that do something before they read the state. */
+    static final class Interceptor implements ServerInterceptor {
+
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            CallerIdentity caller = headers.get(HEADER);
+            Authorization authorization = null;
+            if (caller != null) {
+                authorization = new Authorization(caller, call.getMethodDescriptor());
+                try {
+                    authorization.check(UserRules.role(caller.getRole()));
+                } catch (SkepException e) {
+                    call.close(RemoteErrors.status(e), RemoteErrors.trailers(e));
+                    return new ServerCall.Listener<>() {};
+                }
+            }
+            return Contexts.interceptCall(Context.current().withValue(CURRENT, authorization), call, headers, next);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package org.skep.control.local;
+
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.skep.control.HostAccessGuard;
+import org.skep.control.access.Permission;
+import org.skep.control.access.Principal;
+import org.skep.protocol.Driver;
+import org.skep.protocol.Task;
+
+/** @param restricted whether the swarm restricts operators */
+record LocalHostAccess(ManagerStore store, Optional<Principal> caller, BooleanSupplier restricted)
+        implements HostAccessGuard {
+
+    @Override
+    public void createVolume(String name, Driver driver) {
+        restrictedCaller().ifPresent(user -> HostAccessRules.checkVolume(user, name, driver));
+    }
+
+    @Override
+    public void createNetwork(String name, String driver) {
+        restrictedCaller().ifPresent(user -> HostAccessRules.checkNetwork(user, name, driver));
+    }
+
+    /** A build can use the host's network, and can replace the image of a privileged service. */
+    @Override
+    public void buildImage(String name) {
+        restrictedCaller()
+                .ifPresent(user -> user.require(Permission.HOST_ACCESS, () -> "building the image of " + name));
+    }
+
+    @Override
+    public void modifyTask(Task task) {
+        caller.ifPresent(user -> new HostAccessRules(store.known()).checkTask(user, task));
+    }
+
+    @Override
+    public void readFiles(Task task) {
+        restrictedCaller().ifPresent(user -> new HostAccessRules(store.known()).checkTask(user, task));
+    }
+
+    private Optional<Principal> restrictedCaller() {
+        return caller.filter(user -> !user.has(Permission.HOST_ACCESS) && restricted.getAsBoolean());
+    }
+}

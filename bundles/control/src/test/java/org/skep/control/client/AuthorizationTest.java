@@ -1,0 +1,513 @@
+package org.skep.control.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.skep.api.SkepException;
+import org.skep.api.command.Role;
+import org.skep.control.Control;
+import org.skep.control.Reach;
+import org.skep.control.Stacks;
+import org.skep.control.access.Principal;
+import org.skep.control.access.UserRules;
+import org.skep.control.local.Authorization;
+import org.skep.protocol.Annotations;
+import org.skep.protocol.Cluster;
+import org.skep.protocol.Driver;
+import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Mount;
+import org.skep.protocol.Network;
+import org.skep.protocol.NetworkSpec;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeRole;
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Privileges;
+import org.skep.protocol.SecretSpec;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskSpec;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.access.AccessAnswer;
+import org.skep.protocol.access.SwarmAccess;
+import org.skep.protocol.access.SwarmUser;
+import org.skep.protocol.access.UserChange;
+import org.skep.protocol.access.UserChangeResult;
+import org.skep.protocol.access.UserRole;
+import org.skep.protocol.reach.ExecOutput;
+import org.skep.protocol.reach.ExecPlace;
+import org.skep.protocol.reach.ExecStart;
+import org.skep.protocol.reach.FromNode;
+import org.skep.protocol.revision.Requester;
+import org.skep.protocol.stack.StackSpec;
+
+/** What the leader lets users do who call through another manager, with no entry point in between. */
+@Timeout(60)
+class AuthorizationTest {
+
+    private static final Requester BY = Requester.getDefaultInstance();
+    private static final Driver BIND = Driver.newBuilder()
+            .setName("local")
+            .putAllOptions(Map.of("type", "none", "o", "bind", "device", "/etc"))
+            .build();
+
+    private final Managers managers = new Managers("a", "b");
+    private final FakeNodes nodes = new FakeNodes();
+    private final Control control = managers.get("b").control;
+
+    private interface Call {
+        void make(Control control) throws InterruptedException;
+    }
+
+    @BeforeEach
+    void start() {
+        managers.lead("a");
+        managers.get("a").local.broker(nodes);
+        for (Role role : Role.values()) {
+            control.users()
+                    .change(UserChange.newBuilder()
+                            .setName(name(role))
+                            .setAdd(SwarmUser.newBuilder().setRole(UserRules.stored(role)))
+                            .build());
+        }
+        managers.store().write(tx -> {
+            for (String driver : List.of("host", "macvlan")) {
+                tx.create(Network.newBuilder()
+                        .setId(driver + "-id")
+                        .setSpec(NetworkSpec.newBuilder()
+                                .setAnnotations(named(driver))
+                                .setDriverConfig(Driver.newBuilder().setName(driver)))
+                        .build());
+            }
+        });
+        control.volumes()
+                .create(VolumeSpec.newBuilder()
+                        .setAnnotations(named("etc"))
+                        .setDriver(BIND)
+                        .build());
+    }
+
+    @AfterEach
+    void stop() {
+        managers.close();
+    }
+
+    private static String name(Role role) {
+        return role.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static Annotations named(String name) {
+        return Annotations.newBuilder().setName(name).build();
+    }
+
+    private static ServiceSpec spec(Consumer<TaskSpec.Builder> change) {
+        ServiceSpec.Builder spec = ServiceSpec.newBuilder().setAnnotations(named("web"));
+        spec.getReplicatedBuilder().setReplicas(1);
+        spec.getTaskBuilder().getContainerBuilder().setImage("nginx:1");
+        change.accept(spec.getTaskBuilder());
+        return spec.build();
+    }
+
+    private static Consumer<TaskSpec.Builder> mount(Mount.Type type, String source) {
+        return task -> task.getContainerBuilder()
+                .addMountsBuilder()
+                .setType(type)
+                .setSource(source)
+                .setTarget("/data");
+    }
+
+    private static Consumer<TaskSpec.Builder> volume(String source, Map<String, String> options) {
+        return mount(Mount.Type.VOLUME, source).andThen(task -> task.getContainerBuilder()
+                .getMountsBuilder(0)
+                .getVolumeOptionsBuilder()
+                .getDriverConfigBuilder()
+                .setName("local")
+                .putAllOptions(options));
+    }
+
+    private static void privileged(TaskSpec.Builder task) {
+        task.getContainerBuilder().getHostBuilder().setPrivileged(true);
+    }
+
+    private void changeCluster(Consumer<Cluster.Builder> change) {
+        managers.store().write(tx -> {
+            Cluster.Builder cluster = tx.cluster().orElseThrow().toBuilder();
+            change.accept(cluster);
+            tx.update(cluster.build());
+        });
+    }
+
+    private void changeNode(String id, Consumer<Node.Builder> change) {
+        managers.store().write(tx -> {
+            Node.Builder node = tx.nodes().get(id).orElseThrow().toBuilder();
+            change.accept(node);
+            tx.update(node.build());
+        });
+    }
+
+    private void restrict(boolean restricted) {
+        changeCluster(cluster -> cluster.getSpecBuilder().setRestrictOperators(restricted));
+    }
+
+    /** @return the error code; empty for success */
+    private String outcome(Role role, Call call) throws InterruptedException {
+        long before = managers.store().view().index();
+        try {
+            new Principal(name(role), () -> role).run(() -> {
+                call.make(control);
+                return null;
+            });
+            return "";
+        } catch (SkepException e) {
+            assertThat(managers.store().view().index())
+                    .as("a refused call changes nothing")
+                    .isEqualTo(before);
+            return e.code();
+        }
+    }
+
+    private static Arguments row(String name, Role needed, Call call) {
+        return arguments(name, needed, call);
+    }
+
+    static Stream<Arguments> calls() {
+        return Stream.of(
+                row("list services", Role.VIEWER, control -> control.services().list()),
+                row("create a service", Role.OPERATOR, control -> control.services()
+                        .create(spec(task -> {}), BY)),
+                row("remove a stack", Role.OPERATOR, control -> control.stacks().remove("none")),
+                row("create a secret", Role.OPERATOR, control -> control.secrets()
+                        .create(SecretSpec.newBuilder()
+                                .setAnnotations(named("key"))
+                                .setData(ByteString.copyFromUtf8("1"))
+                                .build())),
+                row("log in", Role.OPERATOR, control -> control.registries().login("r", "{}")),
+                row("exec", Role.OPERATOR, control -> exec(control, "none")),
+                row("ps options", Role.OPERATOR, control -> control.reach().processes("none", "e")),
+                row("remove a node", Role.ADMIN, control -> control.nodes().remove("a", false)),
+                row("read a token", Role.ADMIN, control -> control.clusters()
+                        .joinToken(NodeRole.NODE_ROLE_WORKER, false)),
+                row("read the unlock key", Role.ADMIN, control -> control.clusters()
+                        .unlockKey(false)),
+                row("back up", Role.ADMIN, control -> control.backups().take("b", "1")),
+                row("remove a user", Role.ADMIN, control -> control.users()
+                        .change(UserChange.newBuilder()
+                                .setName("none")
+                                .setRemove(true)
+                                .build())));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("calls")
+    void aCallNeedsItsRole(String name, Role needed, Call call) throws InterruptedException {
+        for (Role role : Role.values()) {
+            assertThat(outcome(role, call).equals("FORBIDDEN"))
+                    .as("%s refused for %s", name, role)
+                    .isEqualTo(!role.includes(needed));
+        }
+    }
+
+    @Test
+    void theLeaderGoesByTheStoredRoleAndNotByAnOutdatedCopy() throws InterruptedException {
+        Call create = control -> control.services().create(spec(task -> {}), BY);
+
+        control.users()
+                .change(UserChange.newBuilder()
+                        .setName("operator")
+                        .setSetRole(UserRole.USER_ROLE_VIEWER)
+                        .build());
+        assertThat(outcome(Role.OPERATOR, create)).isEqualTo("FORBIDDEN");
+
+        control.users()
+                .change(UserChange.newBuilder()
+                        .setName("operator")
+                        .setRemove(true)
+                        .build());
+        assertThat(outcome(Role.OPERATOR, create)).isEqualTo("USER_REMOVED");
+        assertThat(outcome(Role.OPERATOR, control -> control.services().list())).isEqualTo("USER_REMOVED");
+    }
+
+    private static Arguments access(
+            String name, boolean unrestricted, boolean restricted, Consumer<TaskSpec.Builder> task) {
+        return arguments(name, unrestricted, restricted, task);
+    }
+
+    static Stream<Arguments> hostAccess() {
+        return Stream.of(
+                access("nothing", true, true, task -> {}),
+                access("a volume", true, true, mount(Mount.Type.VOLUME, "data")),
+                access("a tmpfs", true, true, mount(Mount.Type.TMPFS, "")),
+                access(
+                        "an NFS volume",
+                        true,
+                        true,
+                        volume("nfs", Map.of("type", "nfs", "device", ":/x", "o", "addr=files"))),
+                access("dropped capabilities", true, true, task -> task.getContainerBuilder()
+                        .addCapabilityDrop("ALL")),
+                access("privileges", false, false, AuthorizationTest::privileged),
+                access("a bind mount", true, false, mount(Mount.Type.BIND, "/etc")),
+                access("the API socket", true, false, mount(Mount.Type.BIND, "/var/run/docker.sock")),
+                access("an admin's bind volume", true, false, mount(Mount.Type.VOLUME, "etc")),
+                access("a new bind volume", true, false, volume("new", BIND.getOptionsMap())),
+                access("an anonymous bind volume", true, false, volume("", BIND.getOptionsMap())),
+                access(
+                        "a bind with a harmless type",
+                        true,
+                        false,
+                        volume("new", Map.of("type", "tmpfs", "device", "/", "o", "ro,rbind"))),
+                access("a device volume", true, false, volume("new", Map.of("type", "ext4", "device", "/dev/sda1"))),
+                access(
+                        "templated options",
+                        true,
+                        false,
+                        volume("", Map.of("type", "nfs", "device", "/", "o", "{{.Service.Name}}"))),
+                access("the host network", true, false, task -> task.addNetworksBuilder()
+                        .setTarget("host")),
+                access("a macvlan network", true, false, task -> task.addNetworksBuilder()
+                        .setTarget("macvlan")),
+                access("a capability", true, false, task -> task.getContainerBuilder()
+                        .addCapabilityAdd("CAP_SYS_ADMIN")),
+                access("no seccomp", true, false, task -> task.getContainerBuilder()
+                        .getPrivilegesBuilder()
+                        .getSeccompBuilder()
+                        .setMode(Privileges.SeccompOpts.SeccompMode.UNCONFINED)));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("hostAccess")
+    void hostAccessNeedsAnAdmin(String name, boolean unrestricted, boolean restricted, Consumer<TaskSpec.Builder> task)
+            throws InterruptedException {
+        ServiceSpec spec = spec(task);
+        for (boolean restrict : List.of(true, false)) {
+            restrict(restrict);
+            String expected = (restrict ? restricted : unrestricted) ? "" : "FORBIDDEN";
+
+            assertThat(outcome(Role.OPERATOR, control -> control.services().create(spec, BY)))
+                    .isEqualTo(expected);
+            if (!expected.isEmpty()) {
+                assertThat(outcome(Role.ADMIN, control -> control.services().create(spec, BY)))
+                        .isEmpty();
+            }
+            control.services().remove("web");
+        }
+    }
+
+    private static void update(Control control, Consumer<ServiceSpec.Builder> change) {
+        Service service = control.services().get("web");
+        ServiceSpec.Builder spec = service.getSpec().toBuilder();
+        change.accept(spec);
+        control.services()
+                .update(service.getId(), service.getMeta().getVersion().getIndex(), spec.build(), BY);
+    }
+
+    private static void rollBack(Control control) {
+        Service service = control.services().get("web");
+        control.services()
+                .rollback(service.getId(), service.getMeta().getVersion().getIndex(), OptionalLong.empty(), BY);
+    }
+
+    private static void exec(Control control, String task) throws InterruptedException {
+        ExecStart start = ExecStart.newBuilder()
+                .setTaskId(task)
+                .addAllCommand(List.of("psql", "-c", "hunter2"))
+                .build();
+        control.reach().exec(start, BY, new Reach.Console() {
+            @Override
+            public void begin(ExecPlace place, Reach.Input input) {}
+
+            @Override
+            public void output(ExecOutput output) {}
+        });
+    }
+
+    private void givenTask(ServiceSpec spec) {
+        Task.Builder task = Task.newBuilder().setId("task").setNodeId("a").setSpec(spec.getTask());
+        task.getStatusBuilder().setState(TaskState.RUNNING);
+        managers.store().write(tx -> tx.create(task.build()));
+    }
+
+    /** Every way to change what such a service runs. */
+    @ParameterizedTest
+    @CsvSource({"restricted", "privileged", "older leader"})
+    void anOperatorOnlyScalesAServiceWithHostAccess(String kind) throws InterruptedException {
+        String secret = control.secrets()
+                .create(SecretSpec.newBuilder()
+                        .setAnnotations(named("key"))
+                        .setData(ByteString.copyFromUtf8("1"))
+                        .build())
+                .getId();
+        Consumer<TaskSpec.Builder> access =
+                kind.equals("restricted") ? mount(Mount.Type.BIND, "/etc") : AuthorizationTest::privileged;
+        ServiceSpec spec = spec(access.andThen(task -> task.getContainerBuilder()
+                .addSecretsBuilder()
+                .setSecretId(secret)
+                .setSecretName("key")
+                .getFileBuilder()
+                .setName("key")
+                .setUid("0")
+                .setGid("0")));
+        control.services().create(spec, BY);
+        givenTask(spec);
+        restrict(kind.equals("restricted"));
+        if (kind.equals("older leader")) {
+            changeCluster(cluster -> cluster.setFeatureLevel(1));
+            managers.get("a").serve(new IgnoresCaller());
+        }
+        ServiceSpec.Builder other = spec(access).toBuilder()
+                .setAnnotations(named("shop_web").toBuilder().putLabels(Stacks.LABEL, "shop"));
+        StackSpec stack = StackSpec.newBuilder().addServices(other).build();
+
+        assertThat(outcome(
+                        Role.OPERATOR,
+                        control -> update(
+                                control, web -> web.getReplicatedBuilder().setReplicas(2))))
+                .isEmpty();
+        assertThat(outcome(Role.OPERATOR, control -> control.stacks().rehearse("shop", stack, false)))
+                .isEmpty();
+        for (Call call : List.<Call>of(
+                control -> update(
+                        control,
+                        web -> web.getTaskBuilder().getContainerBuilder().addEnv("A=b")),
+                control -> update(control, web -> web.getTaskBuilder().setForceUpdate(1)),
+                control -> control.secrets().update(secret, 1, ByteString.copyFromUtf8("2"), BY),
+                control -> control.stacks().deploy("shop", stack, false, BY),
+                control -> exec(control, "task"),
+                control -> control.hostAccess().modifyTask(control.tasks().get("task")))) {
+            assertThat(outcome(Role.OPERATOR, call)).isEqualTo("FORBIDDEN");
+        }
+        assertThat(outcome(
+                        Role.OPERATOR,
+                        control -> update(
+                                control, web -> web.setTask(spec(task -> {}).getTask()))))
+                .isEmpty();
+        assertThat(outcome(Role.OPERATOR, AuthorizationTest::rollBack)).isEqualTo("FORBIDDEN");
+        assertThat(outcome(Role.ADMIN, AuthorizationTest::rollBack)).isEmpty();
+    }
+
+    /** As a leader below feature level 2. */
+    private static final class IgnoresCaller implements ServerInterceptor {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            headers.discardAll(Authorization.HEADER);
+            return next.startCall(call, headers);
+        }
+    }
+
+    @Test
+    void aRestrictedOperatorStartsNoHostProcess() throws InterruptedException {
+        restrict(true);
+        changeNode("a", node -> node.getDescriptionBuilder()
+                .getEngineBuilder()
+                .addPluginsBuilder()
+                .setType("Runtime")
+                .setName("process"));
+        givenTask(spec(task -> {}));
+        ServiceSpec elsewhere = spec(task -> task.getPlacementBuilder().addConstraints("node.hostname!=host-a"));
+
+        assertThat(outcome(Role.OPERATOR, control -> control.services().create(spec(task -> {}), BY)))
+                .isEqualTo("FORBIDDEN");
+        assertThat(outcome(Role.OPERATOR, control -> exec(control, "task"))).isEqualTo("FORBIDDEN");
+        assertThat(outcome(Role.OPERATOR, control -> control.services().create(elsewhere, BY)))
+                .isEmpty();
+    }
+
+    @Test
+    void aRestrictedOperatorPreparesNoHostAccess() throws InterruptedException {
+        for (Call call : List.<Call>of(
+                control -> control.volumes()
+                        .create(VolumeSpec.newBuilder()
+                                .setAnnotations(named("root"))
+                                .setDriver(BIND)
+                                .build()),
+                control -> control.hostAccess().createVolume("root", BIND),
+                control -> control.hostAccess().createNetwork("lan", "ipvlan"),
+                control -> control.hostAccess().buildImage("web"))) {
+            restrict(true);
+            assertThat(outcome(Role.OPERATOR, call)).isEqualTo("FORBIDDEN");
+            restrict(false);
+            assertThat(outcome(Role.OPERATOR, call)).isEmpty();
+        }
+    }
+
+    @Test
+    void aChangeOfAUserWaitsForTheNodesAndNamesThoseWithoutIt() throws Exception {
+        changeNode("a", node -> node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.KNOWN));
+        changeNode("b", node -> {
+            node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.KNOWN);
+            node.getStatusBuilder().setState(NodeStatus.State.DOWN);
+        });
+
+        CompletableFuture<UserChangeResult> result = CompletableFuture.supplyAsync(() -> control.users()
+                .change(UserChange.newBuilder()
+                        .setName("viewer")
+                        .setRemove(true)
+                        .build()));
+        FakeNodes.Asked asked = nodes.next();
+        asked.answers()
+                .take(FromNode.newBuilder()
+                        .setAccess(AccessAnswer.newBuilder().addLocalUsers("viewer"))
+                        .build());
+
+        assertThat(asked.request().getAccess().getAccess().getUsersList())
+                .extracting(SwarmUser::getName)
+                .containsExactly("admin", "operator");
+        assertThat(result.get().getWarningsList())
+                .containsExactly(
+                        "node host-a also has a local user 'viewer'; remove it there with \"user rm --local viewer\"",
+                        "node host-b is down; the change takes effect there when the node reconnects");
+    }
+
+    @Test
+    void usersAreInBackupsButNotInTheClusterThatViewersSee() {
+        control.users()
+                .change(UserChange.newBuilder()
+                        .setName("viewer")
+                        .setIssueCertificate(true)
+                        .build());
+
+        SwarmAccess backedUp = control.backups().take("b", "1").cluster().getAccess();
+        assertThat(backedUp.getCaKey()).isNotEmpty();
+        assertThat(UserRules.find(backedUp, "viewer")
+                        .orElseThrow()
+                        .getCredentials(0)
+                        .getType())
+                .isEqualTo("x509");
+        assertThat(control.clusters().get().hasAccess()).isFalse();
+    }
+
+    @Test
+    void olderManagersKeepUsersLocal() {
+        changeCluster(cluster -> cluster.setFeatureLevel(1));
+
+        assertThatThrownBy(() -> control.users()
+                        .change(UserChange.newBuilder()
+                                .setName("anna")
+                                .setAdd(SwarmUser.getDefaultInstance())
+                                .build()))
+                .isInstanceOfSatisfying(
+                        SkepException.class, e -> assertThat(e.code()).isEqualTo("OLDER_MANAGERS"));
+    }
+}

@@ -1,0 +1,36 @@
+package org.skep.docker.api.swarm;
+
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.skep.api.text.Secrecy;
+import org.skep.docker.json.JsonReader;
+import org.skep.template.Json;
+
+/** The events of this node's engine. */
+final class EngineEvents {
+
+    private static final String EXEC = "exec_";
+
+    /** The second name is the one that older engines add. */
+    private static final List<String> ACTION_FIELDS = List.of("Action", "status");
+
+    private EngineEvents() {}
+
+    /** The engine appends the command line to the action, as in {@code exec_start: psql -c ...}. */
+    static String withoutExecArguments(String line) {
+        if (!line.contains(EXEC)
+                || !(JsonReader.read(line.getBytes(StandardCharsets.UTF_8)).value() instanceof Map<?, ?> fields)) {
+            return line;
+        }
+        Map<Object, Object> event = new LinkedHashMap<>(fields);
+        for (String field : ACTION_FIELDS) {
+            if (event.get(field) instanceof String action && action.startsWith(EXEC) && action.contains(": ")) {
+                int command = action.indexOf(": ") + 2;
+                event.put(field, action.substring(0, command) + Secrecy.withoutArguments(action.substring(command)));
+            }
+        }
+        return Json.compact(event);
+    }
+}

@@ -1,0 +1,37 @@
+package org.skep.pki;
+
+import com.google.protobuf.ByteString;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.List;
+import org.skep.api.node.ApiCertificates;
+import org.skep.pki.door.LocalApiCertificates;
+import org.skep.pki.x509.Authority;
+import org.skep.pki.x509.Pem;
+import org.skep.protocol.access.SwarmAccess;
+
+/** Issues the client certificates of the swarm's users. */
+public final class UserCertificates {
+
+    private static final String SWARM_CA = "skep-swarm-api";
+
+    private UserCertificates() {}
+
+    /** Adds the CA to {@code access} if it has none. */
+    public static ApiCertificates.Issued issue(SwarmAccess.Builder access, String user, Instant now) {
+        try {
+            if (access.getCaCert().isEmpty()) {
+                Authority created = Authority.create(SWARM_CA, now);
+                access.setCaCert(ByteString.copyFrom(Pem.of(List.of(created.certificate()))))
+                        .setCaKey(ByteString.copyFrom(Pem.of(created.key())));
+            }
+            return LocalApiCertificates.issue(
+                    Authority.of(
+                            access.getCaCert().toByteArray(), access.getCaKey().toByteArray()),
+                    user,
+                    now);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package org.skep.protocol;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.skep.protocol.access.NodeAccess;
+
+/**
+ * The files from which a node knows its users. Logins read only these, so they work on workers, on locked managers and
+ * without a quorum.
+ */
+public record AccessFiles(Path stateDir) {
+
+    /** What every node receives of a cluster. */
+    public static NodeAccess of(Cluster cluster) {
+        return NodeAccess.newBuilder()
+                .setVersion(cluster.getMeta().getVersion().getIndex())
+                .setAccess(cluster.getAccess())
+                .setRestrictOperators(cluster.getSpec().getRestrictOperators())
+                .build();
+    }
+
+    /** The node's copy of the swarm's users: a serialized {@link NodeAccess} without the CA's key. */
+    public Path swarmFile() {
+        return stateDir.resolve("swarm-users");
+    }
+
+    /** Has one directory for each local user. */
+    public Path localDirectory() {
+        return stateDir.resolve("users");
+    }
+
+    /** Empty outside a swarm. */
+    public NodeAccess readSwarm() throws IOException {
+        try {
+            return NodeAccess.parseFrom(Files.readAllBytes(swarmFile()));
+        } catch (NoSuchFileException e) {
+            return NodeAccess.getDefaultInstance();
+        }
+    }
+
+    public boolean hasLocalUser(String name) {
+        return Files.isDirectory(localDirectory().resolve(name));
+    }
+
+    public List<String> localUsers() throws IOException {
+        try (Stream<Path> entries = Files.list(localDirectory())) {
+            return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+    }
+}

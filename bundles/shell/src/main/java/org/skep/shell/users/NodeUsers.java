@@ -1,0 +1,101 @@
+package org.skep.shell.users;
+
+import java.io.IOException;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.sshd.common.config.keys.KeyUtils;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.skep.api.command.Role;
+import org.skep.api.file.IoReasons;
+import org.skep.control.access.UserRules;
+import org.skep.protocol.access.SwarmAccess;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Everyone who may log in to this node: its local users and the users of its swarm. If a name belongs to both, the key or
+ * certificate decides, and the local user comes first.
+ */
+@Component(service = NodeUsers.class)
+public final class NodeUsers {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeUsers.class);
+
+    private final FileUsers local;
+
+    @Activate
+    public NodeUsers(@Reference FileUsers local) {
+        this.local = local;
+    }
+
+    /** Sorted by name. */
+    public List<User> list() {
+        Stream<User> swarm = swarm().getUsersList().stream()
+                .map(user -> new User(
+                        user.getName(),
+                        UserRules.role(user.getRole()),
+                        user.getCredentialsList().stream().map(UserKey::of).toList(),
+                        false));
+        return Stream.concat(local.list().stream(), swarm)
+                .sorted(Comparator.comparing(User::name))
+                .toList();
+    }
+
+    /** For a login. */
+    public boolean accepts(String name, PublicKey key) {
+        return local.accepts(name, key)
+                || swarmRole(name, KeyUtils.getFingerPrint(key)).isPresent();
+    }
+
+    /** @return empty if the SSH key with this fingerprint is not the user's */
+    public Optional<Role> role(String name, String fingerprint) {
+        return local.accepts(name, fingerprint) ? local.role(name) : swarmRole(name, fingerprint);
+    }
+
+    /** @return empty if the certificate is not the user's */
+    public Optional<Role> role(String name, X509Certificate certificate) {
+        return local.accepts(name, certificate)
+                ? local.role(name)
+                : swarmRole(name, UserRules.credential(certificate).getFingerprint());
+    }
+
+    /** For a session that has only a name: of two users with that name, the lower role counts. */
+    public Optional<Role> role(String name) {
+        return Stream.of(local.role(name), UserRules.find(swarm(), name).map(user -> UserRules.role(user.getRole())))
+                .flatMap(Optional::stream)
+                .reduce(UserRules::lower);
+    }
+
+    /** The name of the history file. A new user of the swarm must not inherit the file of an earlier one. */
+    public String historyName(String name, String fingerprint) {
+        return UserRules.find(swarm(), name)
+                .filter(user -> !local.accepts(name, fingerprint))
+                .map(user -> name + "@" + user.getId())
+                .orElse(name);
+    }
+
+    private Optional<Role> swarmRole(String name, String fingerprint) {
+        return UserRules.find(swarm(), name)
+                .filter(user -> user.getCredentialsList().stream()
+                        .anyMatch(known -> known.getFingerprint().equals(fingerprint)))
+                .map(user -> UserRules.role(user.getRole()));
+    }
+
+    private SwarmAccess swarm() {
+        try {
+            return local.files().readSwarm().getAccess();
+        } catch (IOException e) {
+            LOG.warn(
+                    "only local users can log in: cannot read {}: {}",
+                    local.files().swarmFile(),
+                    IoReasons.of(e));
+            return SwarmAccess.getDefaultInstance();
+        }
+    }
+}

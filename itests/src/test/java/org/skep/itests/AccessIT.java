@@ -1,0 +1,229 @@
+package org.skep.itests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.skep.itests.Commands.Result;
+
+/** The same policy at every entry point: action × role × shell, Docker API and dashboard. */
+class AccessIT {
+
+    private static final List<String> ROLES = List.of("viewer", "operator", "admin");
+    private static final String SERVICE =
+            "{\"Name\":\"web\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"x\"%s}%s}}";
+
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final Map<String, Dashboard> DASHBOARDS = new HashMap<>();
+
+    private static SkepNode node;
+    private static Path key;
+
+    /** A signed-in browser. */
+    private record Dashboard(String address, String cookie) {
+
+        static Dashboard signIn(String user) throws Exception {
+            String[] link =
+                    node.sshAs(user, key, "", "ui").expectSuccess().strip().split("/#");
+            HttpResponse<String> answer = new Dashboard(link[0], "none=none").post("/enter", link[1]);
+            return new Dashboard(
+                    link[0],
+                    answer.headers().firstValue("Set-Cookie").orElseThrow().split(";")[0]);
+        }
+
+        HttpResponse<String> post(String path, String body) throws Exception {
+            return HTTP.send(
+                    HttpRequest.newBuilder(URI.create(address + path))
+                            .header("Skep-Page", "1")
+                            .header("Cookie", cookie)
+                            .POST(HttpRequest.BodyPublishers.ofString(body))
+                            .build(),
+                    HttpResponse.BodyHandlers.ofString());
+        }
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        assumeTrue(Commands.run(List.of("sh", "-c", "command -v ssh")).status() == 0, "no ssh client here");
+        node = new SkepNode(
+                Distribution.workDirectory("access").resolve("state"),
+                "--runtime",
+                "process",
+                "--ui-addr",
+                "127.0.0.1:0");
+        node.start();
+        node.init();
+        key = node.stateDir().resolve("ssh/client_key");
+        for (String role : ROLES) {
+            node.skep("user", "add", role, "--role", role, "--key", key + ".pub")
+                    .expectSuccess();
+            DASHBOARDS.put(role, Dashboard.signIn(role));
+        }
+        node.skep("swarm update --restrict-operators").expectSuccess();
+        node.skep("service create --quiet --name host x sleep 600").expectSuccess();
+        node.skep("service create --detach --name idle --constraint node.labels.none==x x sleep 600")
+                .expectSuccess();
+    }
+
+    @AfterAll
+    static void stop() {
+        if (node != null) {
+            node.close();
+        }
+    }
+
+    /** @param api method, path and perhaps a body; empty if the API has no such call */
+    private static Arguments action(String role, String shell, String api, boolean dashboard) {
+        return Arguments.of(role, shell, api, dashboard);
+    }
+
+    static Stream<Arguments> actions() {
+        String nowhere = ",\"Placement\":{\"Constraints\":[\"node.labels.none==x\"]}";
+        String create = "service create --detach --name web --constraint node.labels.none==x ";
+        return Stream.of(
+                action("viewer", "service inspect idle", "GET /services/idle", true),
+                action("viewer", "secret ls", "GET /secrets", false),
+                action("operator", "service scale --detach host=1", "POST /services/none/update?version=1 {}", true),
+                action("operator", create + "x", "POST /services/create " + SERVICE.formatted("", nowhere), false),
+                action("operator", "secret rm none", "DELETE /secrets/none", false),
+                action("operator", "network rm none", "DELETE /networks/none", false),
+                action("operator", "volume rm none", "DELETE /volumes/none", false),
+                action(
+                        "admin",
+                        create + "--mount type=bind,src=/,dst=/host x",
+                        "POST /services/create "
+                                + SERVICE.formatted(
+                                        ",\"Mounts\":[{\"Type\":\"bind\",\"Source\":\"/\",\"Target\":\"/host\"}]",
+                                        nowhere),
+                        false),
+                action(
+                        "admin",
+                        create + "--cap-add SYS_ADMIN x",
+                        "POST /services/create " + SERVICE.formatted(",\"CapabilityAdd\":[\"CAP_SYS_ADMIN\"]", nowhere),
+                        false),
+                action(
+                        "admin",
+                        "service update --detach --network-add host idle",
+                        "POST /services/create "
+                                + SERVICE.formatted("", nowhere + ",\"Networks\":[{\"Target\":\"host\"}]"),
+                        true),
+                action(
+                        "admin",
+                        "volume create -o type=none -o o=bind -o device=/etc etc",
+                        "POST /volumes/create {\"Name\":\"root\",\"DriverOpts\":{\"type\":\"none\",\"o\":\"bind\",\"device\":\"/\"}}",
+                        false),
+                action("admin", "task exec host.1 true", "POST /containers/{task}/exec {\"Cmd\":[\"true\"]}", false),
+                action("admin", "node update --label-add a=b none", "POST /nodes/none/update?version=1 {}", true),
+                action("admin", "swarm unlock-key", "GET /swarm/unlockkey", false),
+                action("admin", "user ls", "", false));
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @MethodSource("actions")
+    void anActionNeedsTheSameRoleEverywhere(String needed, String shell, String api, boolean dashboard)
+            throws Exception {
+        for (String role : ROLES) {
+            Map<String, String> answers = new TreeMap<>();
+            Result result = node.sshAs(role, key, "", shell);
+            answers.put("shell", result.out() + result.err());
+            reset();
+            if (!api.isEmpty()) {
+                answers.put("API", request(role, api));
+                reset();
+            }
+            if (dashboard) {
+                answers.put(
+                        "dashboard",
+                        DASHBOARDS
+                                .get(role)
+                                .post("/run", shell.replace(' ', '\0'))
+                                .body());
+                reset();
+            }
+            boolean allowed = ROLES.indexOf(role) >= ROLES.indexOf(needed);
+            answers.forEach((entry, answer) -> assertThat(
+                            answer.contains("needs the role") && answer.contains(role + " is " + role))
+                    .as("%s is refused at the %s: %s", role, entry, answer)
+                    .isEqualTo(!allowed));
+            if (!api.isEmpty()) {
+                assertThat(answers.get("API").startsWith("HTTP/1.1 403"))
+                        .as(answers.get("API"))
+                        .isEqualTo(!allowed);
+            }
+        }
+    }
+
+    /** Undoes what an allowed action has changed; each command fails if there is nothing to undo. */
+    private static void reset() {
+        node.skep("service rm web; service update --detach --network-rm host idle");
+    }
+
+    private static String request(String user, String call) {
+        String[] parts = call.split(" ", 3);
+        String path = parts[1].contains("{task}")
+                ? parts[1].replace(
+                        "{task}",
+                        node.skep("service ps -q --no-trunc host")
+                                .expectSuccess()
+                                .strip())
+                : parts[1];
+        String body = parts.length > 2 ? parts[2] : "";
+        String request = parts[0] + " " + path
+                + " HTTP/1.1\r\nHost: skep\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: "
+                + body.length() + "\r\n\r\n" + body;
+        String answer =
+                node.sshAs(user, key, request, "docker system dial-stdio").out();
+        assertThat(answer).startsWith("HTTP/1.1 ");
+        return answer;
+    }
+
+    @Test
+    void argumentsOfExecReachNeitherViewersNorTheAuditLog() throws IOException {
+        node.skep("task", "exec", "host.1", "echo", "password hunter2").expectSuccess();
+        String events = "events --since 10m --until 0s --filter type=task";
+
+        assertThat(node.sshAs("operator", key, "", events).expectSuccess()).contains("hunter2");
+        assertThat(node.sshAs("viewer", key, "", events).expectSuccess())
+                .contains("command=echo ***")
+                .doesNotContain("hunter2");
+        assertThat(request(
+                        "viewer",
+                        "GET /events?since=1&until=" + (Instant.now().getEpochSecond() + 1)
+                                + "&filters=%7B%22type%22:%5B%22task%22%5D%7D"))
+                .contains("echo ***")
+                .doesNotContain("hunter2");
+        assertThat(audit()).contains("task exec host.1 echo ***").doesNotContain("hunter2");
+    }
+
+    @Test
+    void aRefusedReadIsInTheAuditLog() throws IOException {
+        request("operator", "GET /swarm/unlockkey");
+
+        assertThat(audit())
+                .containsPattern(
+                        "\"user\":\"operator\",.*\"method\":\"GET\",\"path\":\"/swarm/unlockkey\",\"status\":403");
+    }
+
+    private static String audit() throws IOException {
+        return Files.readString(node.stateDir().resolve("log/audit.log"));
+    }
+}

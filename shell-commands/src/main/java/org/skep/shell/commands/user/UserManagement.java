@@ -1,0 +1,177 @@
+package org.skep.shell.commands.user;
+
+import java.util.List;
+import java.util.Map;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.command.Role;
+import org.skep.api.command.Session;
+import org.skep.api.node.ApiCertificates;
+import org.skep.control.Control;
+import org.skep.control.Swarm;
+import org.skep.control.access.UserRules;
+import org.skep.protocol.access.SwarmUser;
+import org.skep.protocol.access.UserChange;
+import org.skep.protocol.access.UserChangeResult;
+import org.skep.shell.users.NodeUsers;
+import org.skep.shell.users.User;
+import org.skep.shell.users.UserKey;
+import org.skep.shell.users.Users;
+
+/** Applies a change to a local user, to a user of the swarm, or to both if they have the same name. */
+@Component(service = UserManagement.class)
+public final class UserManagement {
+
+    private final Users local;
+    private final NodeUsers all;
+    private final ApiCertificates certificates;
+    private final Control control;
+    private final Swarm swarm;
+
+    @Activate
+    public UserManagement(
+            @Reference Users local,
+            @Reference NodeUsers all,
+            @Reference ApiCertificates certificates,
+            @Reference Control control,
+            @Reference Swarm swarm) {
+        this.local = local;
+        this.all = all;
+        this.certificates = certificates;
+        this.control = control;
+        this.swarm = swarm;
+    }
+
+    void add(String name, Role role, List<KeyLine> keys, boolean onlyHere, Session session) {
+        List<UserKey> parsed = keys.stream().map(KeyLine::parse).toList();
+        if (all.list().stream().anyMatch(user -> user.name().equals(name))) {
+            throw UserRules.exists(name);
+        }
+        if (onlyHere || swarm.membership().state() == Swarm.State.INACTIVE) {
+            addLocal(name, role, keys);
+            return;
+        }
+        SwarmUser.Builder user = SwarmUser.newBuilder().setRole(UserRules.stored(role));
+        parsed.forEach(key -> user.addCredentials(key.stored()));
+        try {
+            change(name, UserChange.newBuilder().setAdd(user), session);
+        } catch (SkepException e) {
+            switch (e.code()) {
+                case ErrorCodes.NOT_A_MANAGER, "OLDER_MANAGERS" -> {
+                    addLocal(name, role, keys);
+                    warn(session, "'" + name + "' is a local user of this node, because " + e.getMessage());
+                }
+                case ErrorCodes.NO_LEADER, "LOCKED" ->
+                    throw new SkepException(
+                            e.kind(),
+                            e.code(),
+                            "cannot add user '" + name + "' to the swarm: " + e.getMessage(),
+                            "\"user add --local\" adds a user to this node only",
+                            e);
+                default -> throw e;
+            }
+        }
+    }
+
+    private void addLocal(String name, Role role, List<KeyLine> keys) {
+        local.add(name, role);
+        try {
+            keys.forEach(key -> key.addTo(local, name));
+        } catch (SkepException e) {
+            local.remove(name);
+            throw e;
+        }
+    }
+
+    void setRole(String name, Role role, Session session) {
+        for (User user : named(name)) {
+            if (user.local()) {
+                local.setRole(name, role);
+            } else {
+                change(name, UserChange.newBuilder().setSetRole(UserRules.stored(role)), session);
+            }
+        }
+    }
+
+    void remove(String name, boolean onlyHere, Session session) {
+        List<User> users = named(name);
+        if (users.get(0).local()) {
+            local.remove(name);
+        } else if (onlyHere) {
+            throw SkepException.user(
+                    "USER_UNKNOWN", "'" + name + "' is a user of the swarm, not a local user", "leave out --local");
+        }
+        if (!onlyHere && !preferred(users).local()) {
+            change(name, UserChange.newBuilder().setRemove(true), session);
+        }
+    }
+
+    List<UserKey> keys(String name) {
+        return named(name).stream()
+                .flatMap(user -> user.keys().stream())
+                .distinct()
+                .toList();
+    }
+
+    UserKey addKey(String name, KeyLine line, Session session) {
+        if (preferred(named(name)).local()) {
+            return line.addTo(local, name);
+        }
+        UserKey key = line.parse();
+        change(name, UserChange.newBuilder().setAddCredential(key.stored()), session);
+        return key;
+    }
+
+    void removeKey(String name, String wanted, Session session) {
+        String fingerprint = UserKey.select(keys(name), wanted, name).fingerprint();
+        for (User user : named(name)) {
+            if (user.keys().stream().noneMatch(key -> key.fingerprint().equals(fingerprint))) {
+                continue;
+            }
+            if (user.local()) {
+                local.removeKey(name, fingerprint);
+            } else {
+                change(name, UserChange.newBuilder().setRemoveCredential(fingerprint), session);
+            }
+        }
+    }
+
+    /** @return the files for {@code DOCKER_CERT_PATH}, by name */
+    Map<String, String> issueCertificate(String name, Session session) {
+        if (!preferred(named(name)).local()) {
+            return change(name, UserChange.newBuilder().setIssueCertificate(true), session)
+                    .getFilesMap();
+        }
+        ApiCertificates.Issued issued = certificates.issue(name);
+        local.addCertificate(name, issued.certificate());
+        return issued.files();
+    }
+
+    /** One or two users; the local user comes first. */
+    private List<User> named(String name) {
+        List<User> users =
+                all.list().stream().filter(user -> user.name().equals(name)).toList();
+        if (users.isEmpty()) {
+            throw UserRules.unknown(name);
+        }
+        return users;
+    }
+
+    /** The user of the swarm, if there is one. */
+    private static User preferred(List<User> named) {
+        return named.get(named.size() - 1);
+    }
+
+    private UserChangeResult change(String name, UserChange.Builder change, Session session) {
+        UserChangeResult result = control.users().change(change.setName(name).build());
+        result.getWarningsList().forEach(warning -> warn(session, warning));
+        return result;
+    }
+
+    private static void warn(Session session, String warning) {
+        session.err().println("Warning: " + warning);
+    }
+}
