@@ -22,12 +22,18 @@ public final class Allocator {
 
     private static final Set<Kind> KINDS = EnumSet.of(Kind.CLUSTER, Kind.NODE, Kind.SERVICE, Kind.TASK, Kind.NETWORK);
 
+    private final Store store;
     private final Loop loop;
-    private final StoreLoop changes;
+    private StoreLoop changes;
 
     @Activate
     public Allocator(@Reference Store store, @Reference Loops loops) {
+        this.store = store;
         loop = loops.open("skep-allocator");
+    }
+
+    @Activate
+    public void start() {
         changes = new StoreLoop(loop, store, KINDS, new Allocation(store));
     }
 

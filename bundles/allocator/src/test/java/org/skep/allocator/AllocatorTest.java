@@ -46,6 +46,7 @@ class AllocatorTest {
     @BeforeEach
     void start() {
         allocator = new Allocator(store, loops);
+        allocator.start();
         loops.settle();
     }
 

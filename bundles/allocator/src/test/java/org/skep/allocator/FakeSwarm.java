@@ -77,6 +77,7 @@ final class FakeSwarm {
     /** A manager takes the lead. */
     void lead() {
         allocator = new Allocator(store, loops);
+        allocator.start();
         settle();
     }
 

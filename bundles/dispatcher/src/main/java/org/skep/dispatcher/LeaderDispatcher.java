@@ -53,6 +53,7 @@ import org.skep.store.loop.StoreLoop;
 @ServiceRanking(100)
 public final class LeaderDispatcher implements Dispatcher, LogBroker, ReachBroker {
 
+    private final Store store;
     private final Loop loop;
     private final TcpProbe probe = new TcpProbe();
     private final Topology topology = new Topology();
@@ -60,7 +61,6 @@ public final class LeaderDispatcher implements Dispatcher, LogBroker, ReachBroke
     private final Sessions sessions;
     private final StatusUpdates statuses;
     private final VolumeUpdates volumes;
-    private final StoreLoop changes;
     private final SessionDesk desk;
     private final Conversations conversations;
     private final AtomicReference<NodeSession> own = new AtomicReference<>();
@@ -68,6 +68,7 @@ public final class LeaderDispatcher implements Dispatcher, LogBroker, ReachBroke
     private volatile Optional<Consensus> consensus = Optional.empty();
     private volatile Optional<SwarmFiles> files = Optional.empty();
     private volatile String instance = "";
+    private StoreLoop changes;
 
     @Activate
     public LeaderDispatcher(@Reference Store store, @Reference Loops loops, @Reference SwarmMembership membership) {
@@ -75,6 +76,7 @@ public final class LeaderDispatcher implements Dispatcher, LogBroker, ReachBroke
     }
 
     LeaderDispatcher(Store store, Loops loops, SwarmMembership membership, Optional<HostProbe> hosts) {
+        this.store = store;
         loop = loops.open("skep-dispatcher");
         logs = new LogSubscriptions(store, loop);
         statuses = new StatusUpdates(store, loop, membership.nodeId());
@@ -82,6 +84,10 @@ public final class LeaderDispatcher implements Dispatcher, LogBroker, ReachBroke
         sessions = new Sessions(store, topology, logs, hosts.orElse(probe), this::managers);
         desk = new SessionDesk(loop, store, sessions, logs);
         conversations = new Conversations(store, loop, sessions);
+    }
+
+    @Activate
+    public void start() {
         changes = new StoreLoop(
                 loop,
                 store,

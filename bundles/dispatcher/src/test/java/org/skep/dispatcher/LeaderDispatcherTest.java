@@ -113,6 +113,7 @@ class LeaderDispatcherTest extends LocalNodes {
         create("t1", "n1", task -> task.setStatus(state(TaskState.RUNNING)));
         dispatcher.close();
         dispatcher = new LeaderDispatcher(store, loops, new SwarmMembership("n1", "cluster"));
+        dispatcher.start();
         loops.settle();
         assertThat(node("n1").getStatus().getState()).isEqualTo(NodeStatus.State.UNKNOWN);
         loops.advance(Duration.ofSeconds(29));

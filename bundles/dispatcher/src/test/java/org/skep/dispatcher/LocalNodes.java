@@ -41,6 +41,7 @@ abstract class LocalNodes {
             tx.create(Node.newBuilder().setId("n2").build());
         });
         dispatcher = new LeaderDispatcher(store, loops, new SwarmMembership("n1", "cluster"));
+        dispatcher.start();
         loops.settle();
     }
 

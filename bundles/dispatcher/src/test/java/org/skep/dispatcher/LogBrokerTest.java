@@ -60,6 +60,7 @@ class LogBrokerTest {
             tx.create(Service.newBuilder().setId("web").build());
         });
         dispatcher = new LeaderDispatcher(store, loops, new SwarmMembership("n1", "cluster"));
+        dispatcher.start();
         loops.settle();
     }
 

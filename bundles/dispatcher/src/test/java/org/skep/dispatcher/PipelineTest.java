@@ -50,10 +50,11 @@ class PipelineTest {
     }
 
     private void lead(Loops on) {
-        new Orchestrator(store, on);
-        new Allocator(store, on);
-        new Scheduler(store, on);
+        new Orchestrator(store, on).start();
+        new Allocator(store, on).start();
+        new Scheduler(store, on).start();
         LeaderDispatcher dispatcher = new LeaderDispatcher(store, on, new SwarmMembership("n1", "cluster"));
+        dispatcher.start();
         worker = new FakeWorker(dispatcher, "n1").obedient();
         loops.settle();
     }

@@ -48,6 +48,7 @@ class RemoteLogsTest {
     void start() {
         store.write(tx -> tx.create(Node.newBuilder().setId("n1").build()));
         leader = new LeaderDispatcher(store, loops, new SwarmMembership("n1", "cluster"));
+        leader.start();
         wire = new Wire(leader);
         loops.settle();
         channel = wire.from(From.daemon("n1", "one"));

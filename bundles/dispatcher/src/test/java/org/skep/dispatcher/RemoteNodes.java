@@ -65,6 +65,7 @@ abstract class RemoteNodes {
     void lead() {
         HostProbe probe = endpoint -> CompletableFuture.completedFuture(!silentHosts.contains(endpoint));
         leader = new LeaderDispatcher(store, loops, new SwarmMembership("n1", "cluster"), Optional.of(probe));
+        leader.start();
         leader.setConsensus(consensus);
         leader.setAddresses(new NodeAddresses(LEADER, LEADER));
         wire = new Wire(leader);

@@ -90,10 +90,11 @@ class TurmoilTest {
     private void lead() {
         leadersLoops = new ManualLoops();
         leadersLoops.advance(Duration.between(leadersLoops.now(), loops.now()));
-        new Orchestrator(store, leadersLoops);
-        new Allocator(store, leadersLoops);
-        new Scheduler(store, leadersLoops);
+        new Orchestrator(store, leadersLoops).start();
+        new Allocator(store, leadersLoops).start();
+        new Scheduler(store, leadersLoops).start();
         dispatcher = new LeaderDispatcher(store, leadersLoops, new SwarmMembership("n1", "cluster"));
+        dispatcher.start();
         NODES.forEach(this::connect);
         leadersLoops.settle();
     }

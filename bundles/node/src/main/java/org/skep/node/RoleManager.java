@@ -18,20 +18,28 @@ import org.skep.store.loop.Loops;
 import org.skep.store.loop.StoreLoop;
 
 /** Makes managers and workers of nodes as the operator wants them, and notes what all managers know; runs on the leader. */
-@Component(service = RoleObstacles.class)
+@Component(service = RoleObstacles.class, immediate = true)
 @SatisfyingConditionTarget("(" + Condition.CONDITION_ID + "=" + Roles.LEADER + ")")
 public final class RoleManager implements RoleObstacles {
 
+    private final Store store;
+    private final Consensus consensus;
     private final Loop loop;
     private final RoleReconciler reconciler;
-    private final StoreLoop changes;
-    private final StoreLoop levels;
-    private final Consensus.Follower members;
+    private StoreLoop changes;
+    private StoreLoop levels;
+    private Consensus.Follower members;
 
     @Activate
     public RoleManager(@Reference Store store, @Reference Consensus consensus, @Reference Loops loops) {
+        this.store = store;
+        this.consensus = consensus;
         loop = loops.open("skep-roles");
         reconciler = new RoleReconciler(store, consensus, loop);
+    }
+
+    @Activate
+    public void start() {
         changes = new StoreLoop(loop, store, EnumSet.of(Kind.NODE), reconciler);
         levels = new StoreLoop(
                 loop,

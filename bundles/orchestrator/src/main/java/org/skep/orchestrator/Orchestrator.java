@@ -19,12 +19,18 @@ import org.skep.store.loop.StoreLoop;
 @SatisfyingConditionTarget("(" + Condition.CONDITION_ID + "=" + Roles.LEADER + ")")
 public final class Orchestrator {
 
+    private final Store store;
     private final Loop loop;
-    private final StoreLoop changes;
+    private StoreLoop changes;
 
     @Activate
     public Orchestrator(@Reference Store store, @Reference Loops loops) {
+        this.store = store;
         loop = loops.open("skep-orchestrator");
+    }
+
+    @Activate
+    public void start() {
         changes = new StoreLoop(
                 loop, store, EnumSet.of(Kind.TASK, Kind.SERVICE, Kind.NODE, Kind.CLUSTER), new Orchestration(store));
     }

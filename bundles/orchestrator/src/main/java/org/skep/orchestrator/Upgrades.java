@@ -20,12 +20,20 @@ import org.skep.store.loop.StoreLoop;
 @SatisfyingConditionTarget("(" + Condition.CONDITION_ID + "=" + Roles.LEADER + ")")
 public final class Upgrades {
 
+    private final Store store;
+    private final Consensus consensus;
     private final Loop loop;
-    private final StoreLoop changes;
+    private StoreLoop changes;
 
     @Activate
     public Upgrades(@Reference Store store, @Reference Consensus consensus, @Reference Loops loops) {
+        this.store = store;
+        this.consensus = consensus;
         loop = loops.open("skep-upgrades");
+    }
+
+    @Activate
+    public void start() {
         changes = new StoreLoop(loop, store, EnumSet.of(Kind.CLUSTER), new UpgradeReconciler(store, consensus::status));
     }
 

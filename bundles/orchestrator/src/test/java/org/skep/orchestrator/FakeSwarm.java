@@ -52,6 +52,7 @@ final class FakeSwarm {
 
     FakeSwarm start() {
         orchestrator = new Orchestrator(store, loops);
+        orchestrator.start();
         settle();
         return this;
     }

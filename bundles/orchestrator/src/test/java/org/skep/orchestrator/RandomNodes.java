@@ -49,6 +49,7 @@ final class RandomNodes {
                 .setStatus(NodeStatus.newBuilder().setState(NodeStatus.State.READY))
                 .build()));
         leader = new Orchestrator(store, loops);
+        leader.start();
     }
 
     void create(ServiceSpec.Builder spec) {
@@ -98,6 +99,7 @@ final class RandomNodes {
     void changeLeader() {
         leader.close();
         leader = new Orchestrator(store, loops);
+        leader.start();
         loops.settle();
         check.run();
     }

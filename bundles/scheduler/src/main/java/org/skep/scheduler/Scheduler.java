@@ -29,25 +29,36 @@ public final class Scheduler implements Rebalancer {
     private final Loop loop;
     private final Strategies strategies = new Strategies();
     private final Scheduling scheduling;
-    private final StoreLoop changes;
+    private StoreLoop changes;
 
     @Activate
     public Scheduler(@Reference Store store, @Reference Loops loops) {
         this.store = store;
         loop = loops.open("skep-scheduler");
         scheduling = new Scheduling(store, strategies);
+    }
+
+    @Activate
+    public synchronized void start() {
         changes = new StoreLoop(loop, store, EnumSet.of(Kind.TASK, Kind.NODE, Kind.SERVICE, Kind.VOLUME), scheduling);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addStrategy(PlacementStrategy strategy, Map<String, Object> properties) {
         strategies.add(name(properties), strategy);
-        loop.execute(() -> scheduling.strategyCame(name(properties)));
+        executeIfStarted(() -> scheduling.strategyCame(name(properties)));
     }
 
     void removeStrategy(PlacementStrategy strategy, Map<String, Object> properties) {
         strategies.remove(name(properties), strategy);
-        loop.execute(() -> scheduling.strategyWent(strategy));
+        executeIfStarted(() -> scheduling.strategyWent(strategy));
+    }
+
+    /** The first pass after the start finds the strategies that were bound before it. */
+    private synchronized void executeIfStarted(Runnable work) {
+        if (changes != null) {
+            loop.execute(work);
+        }
     }
 
     private static String name(Map<String, Object> properties) {

@@ -68,7 +68,7 @@ class GenericResourcesTest extends SwarmFixture {
         node("n1", having(name("gpu", "a"), name("gpu", "b")));
         task("web", wanting("gpu", 1));
         scheduler.close();
-        new Scheduler(store, loops);
+        new Scheduler(store, loops).start();
         loops.settle();
 
         assertThat(names(task("web", wanting("gpu", 1)))).containsExactly("b");

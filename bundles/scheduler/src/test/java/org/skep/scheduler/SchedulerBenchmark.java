@@ -182,6 +182,7 @@ final class SchedulerBenchmark {
         Run() {
             store.bind(log);
             scheduler = new Scheduler(store, new ThreadLoops());
+            scheduler.start();
         }
 
         double placeAll() throws InterruptedException {

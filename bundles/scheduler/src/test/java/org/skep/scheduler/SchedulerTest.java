@@ -194,7 +194,7 @@ class SchedulerTest extends SwarmFixture {
         node("n1", resources(1, 100));
         task("web", reserving(1, 0));
         String waiting = task("web", reserving(1, 0));
-        new Scheduler(store, loops);
+        new Scheduler(store, loops).start();
         loops.settle();
 
         assertThat(status(waiting).getState()).isEqualTo(TaskState.PENDING);

@@ -39,6 +39,10 @@ class SwarmFixture {
     final Scheduler scheduler = new Scheduler(store, loops);
     private int number;
 
+    SwarmFixture() {
+        scheduler.start();
+    }
+
     final void node(String id) {
         node(id, node -> node);
     }

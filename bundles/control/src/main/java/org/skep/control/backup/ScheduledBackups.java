@@ -52,6 +52,10 @@ public final class ScheduledBackups {
         this.node = node;
         this.control = control;
         loop = node.backups().map(settings -> loops.open("skep-backup"));
+    }
+
+    @Activate
+    public void start() {
         loop.ifPresent(
                 open -> open.after(SWARM_BEGINS, () -> look(open, node.backups().orElseThrow())));
     }

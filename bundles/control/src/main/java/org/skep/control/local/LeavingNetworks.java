@@ -25,13 +25,17 @@ public final class LeavingNetworks implements Reconciler {
 
     private final Store store;
     private final Loop loop;
-    private final StoreLoop changes;
+    private StoreLoop changes;
 
     @Activate
     public LeavingNetworks(@Reference Store store, @Reference Loops loops) {
         this.store = store;
         this.loop = loops.open("skep-networks");
-        this.changes = new StoreLoop(loop, store, EnumSet.of(Kind.NETWORK, Kind.TASK, Kind.SERVICE, Kind.NODE), this);
+    }
+
+    @Activate
+    public void start() {
+        changes = new StoreLoop(loop, store, EnumSet.of(Kind.NETWORK, Kind.TASK, Kind.SERVICE, Kind.NODE), this);
     }
 
     @Deactivate

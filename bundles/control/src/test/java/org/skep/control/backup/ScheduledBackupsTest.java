@@ -62,6 +62,7 @@ class ScheduledBackupsTest {
         Control control = (Control) Proxy.newProxyInstance(
                 Control.class.getClassLoader(), new Class<?>[] {Control.class}, (proxy, method, arguments) -> backups);
         scheduled = new ScheduledBackups(config, control, loops);
+        scheduled.start();
         loops.advance(Duration.ofSeconds(10));
     }
 

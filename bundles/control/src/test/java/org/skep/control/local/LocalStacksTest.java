@@ -454,6 +454,7 @@ class LocalStacksTest {
                 .addNetworks(NetworkAttachment.newBuilder().setNetwork(network())));
         ManualLoops loops = new ManualLoops();
         LeavingNetworks leaving = new LeavingNetworks(manager.store, loops);
+        leaving.start();
         stacks.remove("shop");
         loops.settle();
         assertThat(network().getPendingDelete()).isTrue();

@@ -35,7 +35,7 @@ public final class ManagerFiles implements SwarmFiles {
     private final FileDirectory files;
     private final FellowManagers managers;
     private final Loop loop;
-    private final StoreLoop changes;
+    private StoreLoop changes;
 
     @Activate
     public ManagerFiles(
@@ -48,6 +48,10 @@ public final class ManagerFiles implements SwarmFiles {
         loop = loops.open("skep-files");
         files = new FileDirectory(config.stateDir().resolve("files"), loop::now);
         managers = new FellowManagers(membership.nodeId(), connections);
+    }
+
+    @Activate
+    public void start() {
         changes = new StoreLoop(loop, store, EnumSet.of(Kind.CLUSTER), new FileKeeper(files, managers, store::view));
     }
 

@@ -75,6 +75,7 @@ class SwarmFilesTest {
             this.id = id;
             state = Files.createDirectory(directory.resolve(id));
             files = new ManagerFiles(config(state), new SwarmMembership(id, "cluster"), store, this, loops);
+            files.start();
             String name = InProcessServerBuilder.generateName();
             server = InProcessServerBuilder.forName(name)
                     .addService(new FilesService(files))
@@ -230,6 +231,7 @@ class SwarmFilesTest {
         a.files.close();
         TestStore rebuilt = new TestStore(loops.clock());
         ManagerFiles again = new ManagerFiles(config(a.state), new SwarmMembership("a", "cluster"), rebuilt, a, loops);
+        again.start();
         loops.settle();
 
         Cluster without = Cluster.newBuilder().setId("cluster").build();

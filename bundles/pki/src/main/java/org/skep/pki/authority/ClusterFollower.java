@@ -41,7 +41,7 @@ public final class ClusterFollower implements Reconciler {
     private final Store store;
     private final ClusterKeys keys;
     private final Loop loop;
-    private final StoreLoop changes;
+    private StoreLoop changes;
     private Wish followed;
     private volatile boolean leads;
 
@@ -53,6 +53,10 @@ public final class ClusterFollower implements Reconciler {
         this.store = store;
         this.keys = keys;
         loop = loops.open("skep-manager-keys");
+    }
+
+    @Activate
+    public synchronized void start() {
         changes = new StoreLoop(loop, store, EnumSet.of(Kind.CLUSTER), this);
     }
 
@@ -61,9 +65,11 @@ public final class ClusterFollower implements Reconciler {
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
-    public void bindCa(LocalCa ca) {
+    public synchronized void bindCa(LocalCa ca) {
         leads = true;
-        loop.execute(() -> changes.after(Duration.ZERO, () -> resync(store.view())));
+        if (changes != null) {
+            loop.execute(() -> changes.after(Duration.ZERO, () -> resync(store.view())));
+        }
     }
 
     public void unbindCa(LocalCa ca) {

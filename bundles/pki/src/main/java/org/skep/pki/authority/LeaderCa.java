@@ -44,16 +44,20 @@ public final class LeaderCa extends NodeCAGrpc.NodeCAImplBase implements LocalCa
 
     private final Store store;
     private final Applications applications;
-    private final PendingCertificates answers;
     private final Loop loop;
-    private final StoreLoop signing;
-    private final StoreLoop replacing;
+    private PendingCertificates answers;
+    private StoreLoop signing;
+    private StoreLoop replacing;
 
     @Activate
     public LeaderCa(@Reference Store store, @Reference Loops loops) {
         this.store = store;
         loop = loops.open("skep-ca");
         applications = new Applications(store, new Guard(loop::now));
+    }
+
+    @Activate
+    public void start() {
         answers = new PendingCertificates(store);
         signing = new StoreLoop(loop, store, EnumSet.of(Kind.NODE), new Signing(store));
         replacing = new StoreLoop(loop, store, EnumSet.of(Kind.NODE, Kind.CLUSTER), new RootReplacement(store));

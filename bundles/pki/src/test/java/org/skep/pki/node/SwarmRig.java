@@ -89,6 +89,7 @@ final class SwarmRig implements CaClients, AutoCloseable {
                     .build());
         });
         ca = new LeaderCa(store, loops);
+        ca.start();
         managerCa = new ManagerCa(store);
         manage(first);
         loops.settle();
@@ -109,6 +110,7 @@ final class SwarmRig implements CaClients, AutoCloseable {
     /** The node has the store of a manager. */
     ClusterFollower manage(KeyRig rig) {
         ClusterFollower follower = new ClusterFollower(store, loops, rig.node);
+        follower.start();
         followers.add(follower);
         return follower;
     }

@@ -96,6 +96,7 @@ final class WireTest {
                 .addAllUnlockKeys(UnlockKey.replaced(List.of(), Optional.of(lock)))
                 .build()));
         ca = new LeaderCa(store, new ThreadLoops());
+        ca.start();
     }
 
     @AfterEach
