@@ -21,8 +21,8 @@ final class Evidence {
     private Map<String, Boolean> managers = Map.of();
 
     /** @param members the managers as the leader sees them; empty if it does not know */
-    Evidence(HostProbe probe, Supplier<List<Member>> members) {
-        this.hosts = new Hosts(probe);
+    Evidence(Hosts hosts, Supplier<List<Member>> members) {
+        this.hosts = hosts;
         this.members = members;
     }
 
@@ -48,8 +48,8 @@ final class Evidence {
     }
 
     /** The node is there: good to know what its host does then. */
-    void meet(String nodeId, View view) {
-        hosts.meet(nodeId, view);
+    void meet(String nodeId, View view, Instant now) {
+        hosts.meet(nodeId, view, now);
     }
 
     /** @return whether the node's host is silent, too; the first call only asks */

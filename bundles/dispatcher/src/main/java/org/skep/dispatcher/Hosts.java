@@ -2,7 +2,9 @@ package org.skep.dispatcher;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,34 +26,67 @@ final class Hosts {
     /** So many are met at the same time: a new leader meets all at once. */
     private static final int MEETINGS = 16;
 
+    /** Repeated probes use at most this many of those slots, so that hosts behind firewalls do not delay new nodes. */
+    private static final int MAX_RETRIES_AT_ONCE = MEETINGS / 2;
+
+    private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(2);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(30);
+
+    /** A manager that has not responded by then counts as one that did not reach the host. */
+    private static final Duration REMOTE_TIMEOUT = Duration.ofSeconds(2);
+
     private final HostProbe probe;
+    private final RemoteProbes remote;
     private final Map<String, Asked> asked = new HashMap<>();
     private final Map<String, Met> met = new HashMap<>();
+    private final List<CompletableFuture<Boolean>> runningMeetings = new ArrayList<>();
 
-    private record Asked(Instant at, CompletableFuture<Boolean> answers) {}
+    /** @param others the results of the other managers */
+    private record Asked(Instant at, CompletableFuture<Boolean> answers, List<CompletableFuture<Boolean>> others) {
 
-    private record Met(String address, CompletableFuture<Boolean> answers) {}
-
-    Hosts(HostProbe probe) {
-        this.probe = probe;
+        boolean unreachable(Instant now) {
+            boolean timedOut = !at.plus(REMOTE_TIMEOUT).isAfter(now);
+            return !answers.getNow(true) && others.stream().noneMatch(reached -> reached.getNow(!timedOut));
+        }
     }
 
-    /** The node is there: finds out, once for each of its addresses, whether its host answers. */
-    void meet(String nodeId, View view) {
+    private record Met(String address, Instant at, Duration retryDelay, CompletableFuture<Boolean> answers) {
+
+        boolean retryDue(Instant now) {
+            return !answers.getNow(true) && !at.plus(retryDelay).isAfter(now);
+        }
+
+        Duration nextRetryDelay() {
+            Duration doubled = retryDelay.multipliedBy(2);
+            return doubled.compareTo(MAX_RETRY_DELAY) < 0 ? doubled : MAX_RETRY_DELAY;
+        }
+    }
+
+    Hosts(HostProbe probe, RemoteProbes remote) {
+        this.probe = probe;
+        this.remote = remote;
+    }
+
+    /** The node has a session: probes its host, at growing intervals, until the host has answered at this address. */
+    void meet(String nodeId, View view, Instant now) {
         String address = address(nodeId, view);
         Met before = met.get(nodeId);
-        if (address.isEmpty() || before != null && before.address().equals(address)) {
+        boolean retry = before != null && before.address().equals(address);
+        if (address.isEmpty() || retry && !before.retryDue(now)) {
             return;
         }
-        long under = met.values().stream()
-                .filter(meeting -> !meeting.answers().isDone())
-                .count();
-        if (under < MEETINGS) {
-            endpoint(address).ifPresent(host -> met.put(nodeId, new Met(address, ask(host))));
+        runningMeetings.removeIf(CompletableFuture::isDone);
+        if (runningMeetings.size() >= (retry ? MAX_RETRIES_AT_ONCE : MEETINGS)) {
+            return;
         }
+        endpoint(address).ifPresent(host -> {
+            Met meeting = new Met(address, now, retry ? before.nextRetryDelay() : FIRST_RETRY_DELAY, ask(host));
+            met.put(nodeId, meeting);
+            runningMeetings.add(meeting.answers());
+        });
     }
 
-    /** @return whether the node's host gave no answer; the first call only asks, and later ones now and then ask again */
+    /** Returns whether no manager reached the node's host. The first call starts the probes; later calls repeat them. */
     boolean gone(String nodeId, View view, Instant now) {
         String address = address(nodeId, view);
         Optional<Endpoint> host = endpoint(address);
@@ -63,10 +98,11 @@ final class Hosts {
                 && last.answers().isDone()
                 && !last.at().plus(VALID).isAfter(now);
         if (last == null || stale) {
-            last = new Asked(now, ask(host.get()));
+            // All managers probe at the same time, so that asking the others does not delay the decision.
+            last = new Asked(now, ask(host.get()), remote.probe(nodeId, host.get()));
             asked.put(nodeId, last);
         }
-        return !last.answers().getNow(true);
+        return last.unreachable(now);
     }
 
     private boolean answersAsARule(String nodeId, String address, View view) {

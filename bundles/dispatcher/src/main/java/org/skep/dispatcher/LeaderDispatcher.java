@@ -35,6 +35,7 @@ import org.skep.protocol.session.LogBroker;
 import org.skep.protocol.session.ReachBroker;
 import org.skep.protocol.session.SessionListener;
 import org.skep.protocol.session.WorkerSession;
+import org.skep.rpc.Connections;
 import org.skep.store.Consensus;
 import org.skep.store.Consensus.Member;
 import org.skep.store.Kind;
@@ -66,6 +67,7 @@ public final class LeaderDispatcher implements Dispatcher, LogBroker, ReachBroke
     private final AtomicReference<NodeSession> own = new AtomicReference<>();
     private volatile Optional<NodeAddresses> addresses = Optional.empty();
     private volatile Optional<Consensus> consensus = Optional.empty();
+    private volatile Optional<Connections> connections = Optional.empty();
     private volatile Optional<SwarmFiles> files = Optional.empty();
     private volatile String instance = "";
     private StoreLoop changes;
@@ -81,7 +83,8 @@ public final class LeaderDispatcher implements Dispatcher, LogBroker, ReachBroke
         logs = new LogSubscriptions(store, loop);
         statuses = new StatusUpdates(store, loop, membership.nodeId());
         volumes = new VolumeUpdates(store);
-        sessions = new Sessions(store, topology, logs, hosts.orElse(probe), this::managers);
+        RemoteProbes remote = new RemoteProbes(membership.nodeId(), this::managers, () -> connections);
+        sessions = new Sessions(store, topology, logs, new Hosts(hosts.orElse(probe), remote), this::managers);
         desk = new SessionDesk(loop, store, sessions, logs);
         conversations = new Conversations(store, loop, sessions);
     }
@@ -106,6 +109,15 @@ public final class LeaderDispatcher implements Dispatcher, LogBroker, ReachBroke
 
     private List<Member> managers() {
         return consensus.map(present -> present.status().members()).orElse(List.of());
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void setConnections(Connections value) {
+        connections = Optional.of(value);
+    }
+
+    void unsetConnections(Connections value) {
+        connections = connections.filter(present -> present != value);
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)

@@ -40,11 +40,11 @@ final class Sessions implements Reconciler {
     private Timers timers;
 
     /** @param managers as the leader sees them; empty if it does not know */
-    Sessions(Store store, Topology topology, LogSubscriptions logs, HostProbe probe, Supplier<List<Member>> managers) {
+    Sessions(Store store, Topology topology, LogSubscriptions logs, Hosts hosts, Supplier<List<Member>> managers) {
         this.store = store;
         this.topology = topology;
         this.logs = logs;
-        this.evidence = new Evidence(probe, managers);
+        this.evidence = new Evidence(hosts, managers);
         this.absences = new Absences(store, evidence);
     }
 
@@ -223,6 +223,8 @@ final class Sessions implements Reconciler {
         session.tellAll(view);
         if (session.origin().local()) {
             logs.nodeCame(session);
+        } else {
+            evidence.meet(session.nodeId(), view, timers.now());
         }
     }
 
@@ -281,7 +283,7 @@ final class Sessions implements Reconciler {
         Duration silence = evidence.since(session.lastHeard(), timers.now());
         if (silence.compareTo(periods.suspicious(session.origin())) < 0) {
             evidence.heard(session.nodeId());
-            evidence.meet(session.nodeId(), view);
+            evidence.meet(session.nodeId(), view, now);
             return false;
         }
         Duration limit = periods.grace();

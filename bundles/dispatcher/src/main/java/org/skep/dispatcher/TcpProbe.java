@@ -1,6 +1,7 @@
 package org.skep.dispatcher;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.Socket;
@@ -9,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -22,7 +24,10 @@ import org.skep.api.node.Endpoint;
 final class TcpProbe implements HostProbe, AutoCloseable {
 
     /** Enough for a second knock, should the first one get lost. */
-    private static final int PATIENCE_MILLIS = 1_500;
+    private static final int FIRST_TIMEOUT_MILLIS = 1_500;
+
+    /** A short last attempt finds a host whose outage ended during the first attempt. */
+    private static final int LAST_TIMEOUT_MILLIS = 300;
 
     /** Names that are not known take their time, too. */
     private static final long CLOSE_SECONDS = 5;
@@ -33,29 +38,64 @@ final class TcpProbe implements HostProbe, AutoCloseable {
         thread.setDaemon(true);
         return thread;
     });
-    private volatile boolean closed;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    private enum Result {
+        ANSWERED,
+        SILENT,
+        /** The probe failed on this host, for example for lack of a route or of file descriptors. */
+        UNKNOWN
+    }
 
     @Override
     public CompletionStage<Boolean> answers(Endpoint endpoint) {
+        return start(endpoint).thenApply(result -> result != Result.SILENT);
+    }
+
+    /** Like {@link #answers}, but true only if the host did answer. */
+    CompletionStage<Boolean> reaches(Endpoint endpoint) {
+        return start(endpoint).thenApply(result -> result == Result.ANSWERED);
+    }
+
+    private CompletionStage<Result> start(Endpoint endpoint) {
         try {
-            return CompletableFuture.supplyAsync(() -> knock(endpoint), threads);
+            return CompletableFuture.supplyAsync(() -> probe(endpoint), threads);
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.completedStage(true);
+            return CompletableFuture.completedStage(Result.UNKNOWN);
         }
     }
 
-    private boolean knock(Endpoint endpoint) {
+    private Result probe(Endpoint endpoint) {
+        long lastAttempt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FIRST_TIMEOUT_MILLIS);
+        Result first = connect(endpoint, FIRST_TIMEOUT_MILLIS);
+        if (first != Result.SILENT) {
+            return first;
+        }
+        try {
+            // "No route to host" can end the first attempt early.
+            return closed.await(lastAttempt - System.nanoTime(), TimeUnit.NANOSECONDS)
+                    ? Result.UNKNOWN
+                    : connect(endpoint, LAST_TIMEOUT_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Result.UNKNOWN;
+        }
+    }
+
+    private Result connect(Endpoint endpoint, int timeoutMillis) {
         try (Socket socket = new Socket()) {
             knocking.add(socket);
-            if (closed) {
-                return true;
+            if (closed.getCount() == 0) {
+                return Result.UNKNOWN;
             }
-            socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), PATIENCE_MILLIS);
-            return true;
+            socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), timeoutMillis);
+            return Result.ANSWERED;
         } catch (SocketTimeoutException | NoRouteToHostException e) {
-            return false;
+            return Result.SILENT;
+        } catch (ConnectException e) {
+            return Result.ANSWERED;
         } catch (IOException e) {
-            return true;
+            return Result.UNKNOWN;
         } finally {
             knocking.removeIf(Socket::isClosed);
         }
@@ -63,7 +103,7 @@ final class TcpProbe implements HostProbe, AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
+        closed.countDown();
         threads.shutdown();
         knocking.forEach(TcpProbe::hangUp);
         try {

@@ -254,6 +254,34 @@ class LostNodesTest extends RemoteNodes {
         assertThat(node("n3").getStatus().getState()).isEqualTo(State.DOWN);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anUnansweredProbeIsRepeatedDuringTheSession(boolean newLeader) throws InterruptedException {
+        if (newLeader) {
+            beatFor(open(daemon()), Duration.ofSeconds(3));
+            changeLeader();
+        }
+        silentHosts.add(WORKER);
+        RemoteWorker worker = open(daemon());
+        beatFor(worker, Duration.ofSeconds(1));
+        silentHosts.remove(WORKER);
+        beatFor(worker, Duration.ofSeconds(2));
+
+        silentHosts.add(WORKER);
+        loops.advance(Duration.ofMillis(5100));
+
+        assertThat(node("n3").getStatus().getState()).isEqualTo(State.DOWN);
+    }
+
+    @Test
+    void aHostThatIsLostRightAfterItsSessionOpensIsDownWithinAPeriod() {
+        open(daemon());
+        silentHosts.add(WORKER);
+        loops.advance(Duration.ofMillis(5100));
+
+        assertThat(node("n3").getStatus().getState()).isEqualTo(State.DOWN);
+    }
+
     @Test
     void aManagerInTouchWithTheLeaderIsNotMissedBeforeItIsOutOfTouch() {
         consensus.members = List.of(member("n1", true), member("n2", true));

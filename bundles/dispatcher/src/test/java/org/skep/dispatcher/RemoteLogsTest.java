@@ -7,6 +7,7 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -47,7 +48,8 @@ class RemoteLogsTest {
     @BeforeEach
     void start() {
         store.write(tx -> tx.create(Node.newBuilder().setId("n1").build()));
-        leader = new LeaderDispatcher(store, loops, new SwarmMembership("n1", "cluster"));
+        HostProbe probe = endpoint -> CompletableFuture.completedFuture(true);
+        leader = new LeaderDispatcher(store, loops, new SwarmMembership("n1", "cluster"), Optional.of(probe));
         leader.start();
         wire = new Wire(leader);
         loops.settle();

@@ -25,6 +25,7 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
+import org.skep.rpc.Connections;
 import org.skep.store.Consensus.Member;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
@@ -40,6 +41,7 @@ abstract class RemoteNodes {
     final TestStore store = new TestStore(loops.clock());
     final Set<Endpoint> silentHosts = new HashSet<>();
     final FakeConsensus consensus = new FakeConsensus();
+    Optional<Connections> connectionsOfNextLeader = Optional.empty();
     LeaderDispatcher leader;
     Wire wire;
 
@@ -67,6 +69,7 @@ abstract class RemoteNodes {
         leader = new LeaderDispatcher(store, loops, new SwarmMembership("n1", "cluster"), Optional.of(probe));
         leader.start();
         leader.setConsensus(consensus);
+        connectionsOfNextLeader.ifPresent(leader::setConnections);
         leader.setAddresses(new NodeAddresses(LEADER, LEADER));
         wire = new Wire(leader);
         loops.settle();

@@ -23,6 +23,7 @@ class TcpProbeTest {
         }
         try (TcpProbe probe = new TcpProbe()) {
             assertThat(answers(probe, port)).isTrue();
+            assertThat(reaches(probe, port)).isTrue();
         }
     }
 
@@ -36,6 +37,11 @@ class TcpProbeTest {
         eventually("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getName().equals("skep-host-probe")));
         assertThat(answers(probe, 9)).isTrue();
+        assertThat(reaches(probe, 9)).isFalse();
+    }
+
+    private static boolean reaches(TcpProbe probe, int port) throws Exception {
+        return probe.reaches(new Endpoint(HERE, port)).toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     private static boolean answers(TcpProbe probe, int port) throws Exception {

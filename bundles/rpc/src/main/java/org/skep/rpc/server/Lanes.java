@@ -15,6 +15,7 @@ import org.skep.protocol.NodeCAGrpc;
 import org.skep.protocol.ResourceAllocatorGrpc;
 import org.skep.protocol.file.FilesGrpc;
 import org.skep.protocol.life.LifeGrpc;
+import org.skep.protocol.probe.HostProbesGrpc;
 import org.skep.protocol.pulse.PulseGrpc;
 import org.skep.protocol.reach.ReachGrpc;
 import org.skep.rpc.transport.RpcThreads;
@@ -38,6 +39,7 @@ final class Lanes implements ServerCallExecutorSupplier {
             PulseGrpc.SERVICE_NAME, Work.NODES,
             ReachGrpc.SERVICE_NAME, Work.NODES,
             FilesGrpc.SERVICE_NAME, Work.NODES,
+            HostProbesGrpc.SERVICE_NAME, Work.NODES,
             ResourceAllocatorGrpc.SERVICE_NAME, Work.NODES,
             CAGrpc.SERVICE_NAME, Work.CERTIFICATES,
             NodeCAGrpc.SERVICE_NAME, Work.CERTIFICATES);
