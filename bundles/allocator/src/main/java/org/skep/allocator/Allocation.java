@@ -10,7 +10,9 @@ import java.util.Set;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.IngressNetwork;
 import org.skep.protocol.Network;
+import org.skep.protocol.Node;
 import org.skep.protocol.Task;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Store;
@@ -96,6 +98,10 @@ final class Allocation implements Reconciler {
         boolean roomier = false;
         for (Change change : changes) {
             note(changed, change.kind(), change.id());
+            if (change.after() instanceof Node node && StockEngine.runsOn(node)) {
+                // It got an ingress address when it joined, before it had a description.
+                left.add(node.getId());
+            }
             if (!ledger.follow(change, view)) {
                 continue;
             }

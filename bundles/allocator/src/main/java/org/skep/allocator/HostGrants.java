@@ -7,12 +7,14 @@ import java.util.Set;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.Node;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 
 /**
  * Gives each host an address on the networks that its tasks use, and on the ingress network; on attachable ones also a range
  * for containers that join by themselves. Nobody asks for these one by one, so the host keeps the range while it is there.
+ * A stock engine is on no network.
  */
 final class HostGrants implements Backlog.Step {
 
@@ -96,6 +98,9 @@ final class HostGrants implements Backlog.Step {
 
     /** Networks on which it is to have an address, and has none. */
     private Set<String> missing(Node node) {
+        if (StockEngine.runsOn(node)) {
+            return Set.of();
+        }
         Set<String> missing = needed(node);
         ledger.attachable().forEach((network, driver) -> {
             if (has(node, driver)) {
@@ -130,6 +135,9 @@ final class HostGrants implements Backlog.Step {
     }
 
     private Set<NetworkAttachment> unused(Node node) {
+        if (StockEngine.runsOn(node)) {
+            return new HashSet<>(node.getAttachmentsList());
+        }
         Set<String> needed = needed(node);
         Set<NetworkAttachment> unused = new HashSet<>(node.getAttachmentsList());
         unused.removeIf(attachment -> needed.contains(attachment.getNetwork().getId())

@@ -471,6 +471,25 @@ class SwarmAddressesTest {
             swarm.remove(Kind.NETWORK, "ingress");
             assertThat(swarm.addressesOfNode("node3")).isEmpty();
         }
+
+        @Test
+        void aStockEngineHasNoAddress() {
+            swarm.network("ingress", spec -> spec.setIngress(true));
+            swarm.write(Node.newBuilder().setId("node3").build());
+            Node.Builder joined = swarm.view().nodes().get("node3").orElseThrow().toBuilder();
+            joined.getDescriptionBuilder()
+                    .getEngineBuilder()
+                    .setEngineVersion("20.10.24")
+                    .addPluginsBuilder()
+                    .setType("Network")
+                    .setName("overlay");
+            swarm.write(joined.build());
+            swarm.pass(A_MINUTE);
+            swarm.network("front", spec -> spec.setAttachable(true));
+
+            assertThat(swarm.addressesOfNode("node3")).isEmpty();
+            assertThat(swarm.addressesOfNode("node1")).hasSize(2);
+        }
     }
 
     @Nested

@@ -8,9 +8,11 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec.Availability;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.placement.Outdated;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Store;
@@ -73,7 +75,7 @@ final class Enforcer implements Reconciler {
                 .sorted(TaskStates.OLDEST_FIRST)
                 .toList();
         for (Task task : tasks) {
-            if (!meetsConstraints(view, node, task) || !room.take(task)) {
+            if (!meetsConstraints(view, node, task) || cannotStart(node, task) || !room.take(task)) {
                 rejected.add(task.getId());
             }
         }
@@ -85,6 +87,13 @@ final class Enforcer implements Reconciler {
 
     private static boolean alive(Task task) {
         return TaskStates.wanted(task) && !TaskStates.unassigned(task) && !TaskStates.ended(task);
+    }
+
+    /** A leader of an earlier version may have assigned the task to a stock engine. */
+    private static boolean cannotStart(Node node, Task task) {
+        return task.getStatus().getState().getNumber() < TaskState.RUNNING_VALUE
+                && StockEngine.runsOn(node)
+                && StockEngine.unsupportedFeature(task).isPresent();
     }
 
     /** What each node has one of sees to its constraints itself. */

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.GenericResource;
+import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec.Availability;
 import org.skep.protocol.Placement;
@@ -70,6 +71,25 @@ class EnforcerTest {
         swarm.changeNode(
                 "n1", n -> n.setDescription(n.getDescription().toBuilder().setHostname("other")));
         assertThat(swarm.tasks("web").get(0).getStatus().getState()).isEqualTo(TaskState.REJECTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PREPARING, REJECTED", "RUNNING, RUNNING"})
+    void aTaskThatAStockEngineCannotStartIsRejected(TaskState before, TaskState after) {
+        swarm.fate("v1", before);
+        swarm.node("n1");
+        swarm.create(replicated("web", 1));
+        Task task = swarm.tasks("web").get(0);
+        swarm.store.write(tx -> tx.update(task.toBuilder()
+                .addNetworks(NetworkAttachment.getDefaultInstance())
+                .build()));
+        swarm.changeNode("n1", node -> {
+            node.getDescriptionBuilder().getEngineBuilder().setEngineVersion("20.10.24");
+            return node;
+        });
+
+        Task stored = swarm.store.view().tasks().get(task.getId()).orElseThrow();
+        assertThat(stored.getStatus().getState()).isEqualTo(after);
     }
 
     private void constrain(String constraint) {

@@ -8,6 +8,7 @@ import org.skep.protocol.NodeDescription;
 import org.skep.protocol.Platform;
 import org.skep.protocol.PluginDescription;
 import org.skep.protocol.placement.Constraint;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.scheduler.NodeKind.Plugin;
 
 /** A reason why a node cannot take a task. Asked in this order; the first that refuses is the one that is told. */
@@ -21,6 +22,19 @@ enum Filter {
         @Override
         String refusal(TaskNeeds needs, String nodes) {
             return nodes + " not available for new tasks";
+        }
+    },
+
+    STOCK_ENGINE(Of.NODE) {
+        @Override
+        boolean accepts(NodeInfo info, TaskNeeds needs) {
+            return needs.kind().skepdFeature().isEmpty() || !StockEngine.runsOn(info.node());
+        }
+
+        @Override
+        String refusal(TaskNeeds needs, String nodes) {
+            return "dockerd instead of skepd on " + nodes + ": tasks with "
+                    + needs.kind().skepdFeature().orElseThrow() + " require skepd";
         }
     },
 

@@ -3,6 +3,7 @@ package org.skep.scheduler;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import org.skep.api.network.NetworkOptions;
 import org.skep.protocol.ContainerSpec;
@@ -13,6 +14,7 @@ import org.skep.protocol.Placement;
 import org.skep.protocol.Platform;
 import org.skep.protocol.Task;
 import org.skep.protocol.placement.Constraint;
+import org.skep.protocol.placement.StockEngine;
 import org.skep.store.View;
 
 /**
@@ -21,12 +23,14 @@ import org.skep.store.View;
  * @param encrypted whether one of its networks is
  * @param files whether it has secrets or configs
  * @param host whether it asks for more of its host than swarm mode gives
+ * @param skepdFeature a feature of the task that a stock Docker Engine lacks
  */
 record NodeKind(
         Set<Plugin> plugins,
         boolean encrypted,
         boolean files,
         boolean host,
+        Optional<String> skepdFeature,
         List<Constraint> constraints,
         List<Platform> platforms) {
 
@@ -57,6 +61,7 @@ record NodeKind(
                 container.hasHost()
                         || task.getEndpoint().getPortsList().stream()
                                 .anyMatch(port -> !port.getHostIp().isEmpty()),
+                StockEngine.unsupportedFeature(task),
                 Constraint.parseAll(placement.getConstraintsList()),
                 placement.getPlatformsList());
     }

@@ -9,6 +9,7 @@
  * of resources. {@link Rebalancer} is the scheduler's answer to crowded nodes. {@link Outdated} tells the tasks that an
  * update replaces from those that may stay: the orchestrator acts on it, and who waits for the update counts by it.
  * {@link ConstraintRejection} tells tasks that had to leave a changed node from those that failed.
+ * {@link StockEngine} defines which tasks a node without skepd cannot run.
  */
 @Version("0.1.0")
 @Export

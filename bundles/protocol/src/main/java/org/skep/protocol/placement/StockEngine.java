@@ -1,0 +1,43 @@
+package org.skep.protocol.placement;
+
+import java.util.Optional;
+import org.skep.protocol.ContainerSpec;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeDescription;
+import org.skep.protocol.PortConfig;
+import org.skep.protocol.Task;
+
+/** The limits of a node on which dockerd has joined the swarm instead of skepd. */
+public final class StockEngine {
+
+    private StockEngine() {}
+
+    /** Whether the node runs dockerd. Every version of skepd reports its networking or its runtime; dockerd does not. */
+    public static boolean runsOn(Node node) {
+        NodeDescription description = node.getDescription();
+        return !description.getEngine().getEngineVersion().isEmpty()
+                && !description.hasNetworking()
+                && description.getEngine().getPluginsList().stream()
+                        .noneMatch(plugin -> plugin.getType().equals("Runtime"));
+    }
+
+    /** Names a feature of the task that dockerd lacks. A task with an overlay network or an ingress port crashes it. */
+    public static Optional<String> unsupportedFeature(Task task) {
+        ContainerSpec container = task.getSpec().getContainer();
+        for (PortConfig port : task.getEndpoint().getPortsList()) {
+            if (port.getPublishMode() == PortConfig.PublishMode.INGRESS) {
+                return Optional.of("ingress ports");
+            }
+            if (!port.getHostIp().isEmpty()) {
+                return Optional.of("ports at one host address");
+            }
+        }
+        if (task.getNetworksCount() > 0) {
+            return Optional.of("networks");
+        }
+        if (container.getSecretsCount() + container.getConfigsCount() > 0) {
+            return Optional.of("secrets or configs");
+        }
+        return container.hasHost() ? Optional.of("host access") : Optional.empty();
+    }
+}
