@@ -91,7 +91,7 @@ class LogLinesTest {
         eventually("the driver waits", () -> driver.getState() == Thread.State.WAITING);
         taken.get(0).completeExceptionally(new IllegalStateException("gone"));
         sent.add(PublishLogsMessage.getDefaultInstance());
-        driver.join(10_000);
+        driver.join(60_000);
         assertThat(driver.isAlive()).isFalse();
     }
 

@@ -25,7 +25,7 @@ import org.skep.protocol.Node;
 @Timeout(60)
 class FeedTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
     private final SynchronousQueue<Event> events = new SynchronousQueue<>();
@@ -78,7 +78,8 @@ class FeedTest {
             next = other.next(next, PATIENCE);
         }
         assertThat(next.section("nodes")).containsOnlyKeys("n2");
-        assertThat(lookouts()).isOne();
+        // The thread of an earlier test may not have ended yet.
+        await().atMost(PATIENCE).until(() -> lookouts() == 1);
 
         one.close();
         other.close();

@@ -15,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -216,7 +217,7 @@ class PageTest {
                 .contains("this browser has 4 consoles open");
         assertThat(console(signIn("alice")).statusCode()).isEqualTo(200);
         open.get(0).body().close();
-        await("there is room again").until(() -> console(cookie).statusCode() == 200);
+        await("there is room again").atMost(Duration.ofMinutes(1)).until(() -> console(cookie).statusCode() == 200);
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.skep.api.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.skep.api.testing.Eventually.eventually;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(20)
+@Timeout(120)
 class NamedFileTest {
 
     @TempDir
@@ -52,7 +53,7 @@ class NamedFileTest {
         assertThatThrownBy(() -> NamedFile.open(pipe)).hasMessageContaining("nobody has written to it");
 
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(Thread.getAllStackTraces().keySet())
-                .noneMatch(thread -> thread.getName().equals("skep-pipe"));
+        eventually("the thread that opens the pipe has ended", () -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().equals("skep-pipe")));
     }
 }

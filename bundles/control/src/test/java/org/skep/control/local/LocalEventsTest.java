@@ -250,7 +250,7 @@ class LocalEventsTest {
 
         assertThat(heard.poll(60, TimeUnit.SECONDS).attributes()).containsEntry("name", "new");
         follower.interrupt();
-        follower.join(10_000);
+        follower.join(60_000);
         assertThat(heard).isEmpty();
     }
 

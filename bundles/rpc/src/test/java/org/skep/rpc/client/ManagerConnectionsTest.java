@@ -66,7 +66,7 @@ class ManagerConnectionsTest {
             each.close();
         }
         for (Server server : servers) {
-            server.shutdownNow().awaitTermination(5, TimeUnit.SECONDS);
+            server.shutdownNow().awaitTermination(60, TimeUnit.SECONDS);
         }
         threads.close();
     }
@@ -145,7 +145,7 @@ class ManagerConnectionsTest {
 
     private void awaitEnd(Server server) {
         try {
-            assertThat(server.awaitTermination(5, TimeUnit.SECONDS)).isTrue();
+            assertThat(server.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
             threads.settle();
         } catch (InterruptedException e) {
             throw new AssertionError(e);

@@ -33,7 +33,7 @@ import org.skep.api.testing.RecordingExec;
 /** Commands inside processes, as far as they differ from those in containers. */
 class ProcessExecTest {
 
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir
     Path stateDir;

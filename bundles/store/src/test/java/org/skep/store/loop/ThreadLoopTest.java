@@ -54,8 +54,11 @@ class ThreadLoopTest {
 
     @Test
     void timersFireAndCanBeCancelled() throws InterruptedException {
-        loop.after(Duration.ofSeconds(1), () -> seen.add("cancelled")).cancel();
-        loop.after(Duration.ofMillis(1_100), () -> seen.add("fired"));
+        // On the loop's thread, so that the first timer cannot fire before it is cancelled.
+        loop.execute(() -> {
+            loop.after(Duration.ofMillis(1), () -> seen.add("cancelled")).cancel();
+            loop.after(Duration.ofMillis(2), () -> seen.add("fired"));
+        });
 
         assertThat(seen.poll(60, TimeUnit.SECONDS)).isEqualTo("fired");
         assertThat(seen).isEmpty();

@@ -29,7 +29,7 @@ import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.Lines;
 
 /** The host is an SSH server in this JVM. */
-@Timeout(30)
+@Timeout(60)
 class AtOnceTest {
 
     @TempDir

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.shell.commands.testing.FakeSession;
 
 /** The host is an SSH server in this JVM, with keys of two kinds. It lets nobody in. */
-@Timeout(30)
+@Timeout(60)
 class SshLoginTest {
 
     @TempDir

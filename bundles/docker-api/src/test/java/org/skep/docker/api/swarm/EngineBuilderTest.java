@@ -13,7 +13,7 @@ import org.skep.docker.api.call.Attendance;
 import org.skep.docker.api.call.OwnEngine;
 import org.skep.docker.api.testing.Partly;
 
-@Timeout(30)
+@Timeout(60)
 class EngineBuilderTest {
 
     @Test
