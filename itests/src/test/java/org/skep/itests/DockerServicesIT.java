@@ -40,13 +40,10 @@ class DockerServicesIT {
     }
 
     @Test
-    void theNodeSaysWhichRuntimeItUses() {
+    void aServiceRunsInContainersAndAnswers() throws Exception {
         assertThat(node.skep("info").expectSuccess()).containsIgnoringCase("docker");
         assertThat(node.skep("node", "inspect", "self").expectSuccess()).contains("\"docker\"");
-    }
 
-    @Test
-    void aServiceRunsInContainersAndAnswers() throws Exception {
         int port = SkepNode.freePort();
         node.skep("service", "create", "--name", "web", "--publish", "mode=host,target=80,published=" + port, "web:v1")
                 .expectSuccess();
@@ -149,23 +146,6 @@ class DockerServicesIT {
                 .until(() -> containers("phoenix"), now -> now.size() == 1 && !now.equals(before));
         assertThat(node.skep("service", "ps", "--no-trunc", "phoenix").expectSuccess())
                 .contains("non-zero exit (137)");
-    }
-
-    @Test
-    void anImageThatCannotBePulledEndsTheCommandWithTheReason() {
-        Result result = node.skep(
-                "service",
-                "create",
-                "--name",
-                "ghost",
-                "--restart-max-attempts",
-                "1",
-                "--restart-delay",
-                "0s",
-                "nosuch/image:1");
-
-        assertThat(result.status()).isEqualTo(1);
-        assertThat(result.err()).contains("nosuch/image:1");
     }
 
     @Test

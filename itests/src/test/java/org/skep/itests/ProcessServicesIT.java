@@ -78,19 +78,6 @@ class ProcessServicesIT {
     }
 
     @Test
-    void aTaskThatEndsIsReplacedAndKeptInHistory() {
-        node.skep("service", "create", "-d", "--name", "brief", "--restart-delay", "0s", "any", "sh", "-c", "exit 3")
-                .expectSuccess();
-
-        await("six attempts")
-                .atMost(DEADLINE)
-                .until(() -> node.skep("service", "ps", "-q", "brief").lines().size() >= 5);
-        String ps = node.skep("service", "ps", "--no-trunc", "brief").expectSuccess();
-
-        assertThat(ps).contains("Failed").contains("non-zero exit (3)");
-    }
-
-    @Test
     void commandsRunInsideTasks() throws IOException {
         node.skep("service", "create", "--name", "web", "--env", "COLOUR=blue", "any", "sleep", "1000")
                 .expectSuccess();

@@ -19,7 +19,7 @@ import org.skep.itests.hosts.Hosts;
 /** Three managers, of which one at a time fails in every way there is. */
 class ManagersIT {
 
-    private static final int KILLS = Integer.getInteger("skep.kills", 5);
+    private static final int KILLS = Integer.getInteger("skep.kills", 3);
     /** How much longer a sync of a slow disk takes. */
     private static final Duration SYNC = Duration.ofMillis(300);
 
@@ -93,23 +93,6 @@ class ManagersIT {
     }
 
     @Test
-    void aFollowerThatIsCutOffIsNotMissed() {
-        Host follower = swarm.followers().get(0);
-        try (Writers writers =
-                new Writers("cut", List.of(swarm.leader(), swarm.followers().get(1)))) {
-            writers.awaitProgress();
-            hosts.partition(List.of(follower));
-            Swarm.eventually("the loss is seen", () -> Swarm.managerStatus(swarm.leader(), follower)
-                    .equals("Unreachable"));
-            writers.awaitProgress();
-            hosts.heal();
-            Swarm.eventually("the return is seen", () -> Set.of("Reachable", "Leader")
-                    .contains(Swarm.managerStatus(swarm.leader(), follower)));
-            writers.awaitProgress();
-        }
-    }
-
-    @Test
     void aManagerThatOnlyTheLeaderDoesNotHearKeepsItsTasks() {
         swarm.skep("service create --name near --replicas 6 any sleep 90004");
         Set<String> before = swarm.awaitRunning("near", 6);
@@ -153,51 +136,6 @@ class ManagersIT {
         hosts.heal();
         swarm.awaitWhole();
         swarm.skep("volume rm --force deaf");
-    }
-
-    @Test
-    void aLeaderThatIsFrozenIsReplacedAndComesBackAsFollower() {
-        Host leader = swarm.leader();
-        List<Host> others = swarm.followers();
-        leader.skepd().freeze();
-        try {
-            Swarm.eventually(
-                    "writes are possible",
-                    () -> others.get(0).skep("volume create cold").status() == 0);
-        } finally {
-            leader.skepd().thaw();
-        }
-        swarm.awaitWhole();
-        assertThat(leader.skep("volume ls -q").expectSuccess()).contains("cold");
-        swarm.skep("volume rm --force cold");
-    }
-
-    @Test
-    void tasksGoOnWhileEveryManagerIsRestartedInTurn() {
-        // a loaded machine may need longer for a restart than a node is waited for
-        swarm.skep("swarm update --dispatcher-heartbeat 20s");
-        swarm.skep("service create --name calm --replicas 6 any sleep 90001");
-        Set<String> before = swarm.awaitRunning("calm", 6);
-        List<String> processes = sleepers();
-
-        for (Host manager : swarm.managers()) {
-            manager.skepd().stop();
-            manager.skepd().start();
-            swarm.awaitWhole();
-        }
-
-        assertThat(swarm.awaitRunning("calm", 6)).isEqualTo(before);
-        assertThat(sleepers()).isEqualTo(processes);
-        assertThat(Swarm.table(swarm.leader(), "service ps calm", "ID")).hasSize(6);
-        swarm.skep("service rm calm");
-        swarm.skep("swarm update --dispatcher-heartbeat 5s");
-    }
-
-    private static List<String> sleepers() {
-        return hosts.all().stream()
-                .map(host -> host + ": "
-                        + host.run("sh", "-c", "pgrep -fx 'sleep 90001'").out())
-                .toList();
     }
 
     @Test

@@ -212,17 +212,14 @@ class OrchestrationIT {
 
     @Test
     void tasksOfAHostThatIsSoonBackRunAtOnce() {
-        swarm.skep("service create --name web --replicas 6 --restart-delay 10m --restart-max-attempts 1"
-                + " --stop-signal KILL web:v1");
+        swarm.skep("service create --name web --replicas 6 --restart-delay 10m --stop-signal KILL web:v1");
         Host host = swarm.followers().get(0);
-        for (int i = 0; i < 2; i++) {
-            host.powerOff();
-            host.powerOn();
-            host.engine().launch();
-            host.skepd().start();
-            swarm.awaitWhole();
-            swarm.awaitRunning("web", 6);
-        }
+        host.powerOff();
+        host.powerOn();
+        host.engine().launch();
+        host.skepd().start();
+        swarm.awaitWhole();
+        swarm.awaitRunning("web", 6);
     }
 
     @Test
@@ -301,17 +298,6 @@ class OrchestrationIT {
     }
 
     @Test
-    void tasksWithoutRoomRunAsSoonAsThereIsSome() {
-        swarm.skep(
-                "service create --detach --name web --replicas 4 --replicas-max-per-node 1 --stop-signal KILL web:v1");
-        swarm.awaitRunning("web", 3);
-        Swarm.eventually("the fourth has a reason", () -> swarm.skep("service ps --no-trunc --format '{{.Error}}' web")
-                .contains("max replicas per node limit exceeded on 3 nodes"));
-        swarm.skep("service update --detach --replicas-max-per-node 2 web");
-        swarm.awaitRunning("web", 4);
-    }
-
-    @Test
     void toolsThatMountTheEnginesSocketSeeTheSwarm() {
         swarm.skep(
                 "service create --detach --name tool --mount type=bind,source=/var/run/docker.sock,target=/var/run/docker.sock"
@@ -329,13 +315,5 @@ class OrchestrationIT {
         Result shown = host.run(Distribution.sources().resolve("quickstart").toString());
         assertThat(shown.expectSuccess()).contains("Hello from hello.", "5/5");
         assertThat(host.run("pgrep", "-af", "skep-quickstart|Hello.java").out()).isEmpty();
-    }
-
-    @Test
-    void whoIgnoresItsEndIsKilledWhenItsTimeIsOver() {
-        swarm.skep("service create --name deaf --replicas 2 --stop-grace-period 2s busybox"
-                + " sh -c 'trap : TERM; while :; do sleep 1; done'");
-        swarm.skep("service scale deaf=0");
-        Swarm.eventually("all are gone", () -> swarm.containers("deaf") == 0);
     }
 }

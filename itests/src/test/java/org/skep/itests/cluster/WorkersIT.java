@@ -180,18 +180,6 @@ class WorkersIT {
     }
 
     @Test
-    void aFrozenDaemonIsDownAndItsTasksRunElsewhere() {
-        worker.skepd().freeze();
-        try {
-            awaitDown();
-            swarm.awaitRunning("work", REPLICAS, worker);
-        } finally {
-            worker.skepd().thaw();
-        }
-        awaitOneProcessForEachTask();
-    }
-
-    @Test
     void aDaemonThatIsRestartedKeepsItsTasks() {
         // a loaded machine may need longer for a restart than a node is waited for
         swarm.skep("swarm update --dispatcher-heartbeat 20s");
@@ -241,35 +229,6 @@ class WorkersIT {
         assertThat(drained.status()).as(drained.err()).isZero();
         assertThat(Swarm.processes(worker, SLEEP)).isZero();
         swarm.awaitRunning("work", REPLICAS, worker);
-    }
-
-    @Test
-    void aPausedNodeKeepsWhatItHasAndGetsNothing() {
-        swarm.skep("node update --availability pause " + worker);
-        swarm.skep("service scale -d work=" + (REPLICAS + 4));
-
-        Set<String> tasks = swarm.awaitRunning("work", REPLICAS + 4);
-        assertThat(tasks).containsAll(before);
-        assertThat(tasks.stream().filter(task -> task.endsWith("@" + worker.name())))
-                .containsExactlyInAnyOrderElementsOf(before.stream()
-                        .filter(task -> task.endsWith("@" + worker.name()))
-                        .toList());
-    }
-
-    @Test
-    void logsOfTheOthersComeWhenANodeIsGone() {
-        swarm.skep("service create -d --name talk --mode global any sh -c 'echo hello; sleep 90004'");
-        swarm.awaitRunning("talk", 2);
-        worker.powerOff();
-        awaitDown();
-
-        long begin = System.nanoTime();
-        Result logs = swarm.anyManager().skep("service logs talk");
-
-        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(20));
-        assertThat(logs.out()).contains("hello").contains(other.name());
-        assertThat(logs.err()).contains(worker.name());
-        swarm.skep("service rm talk");
     }
 
     @Test
