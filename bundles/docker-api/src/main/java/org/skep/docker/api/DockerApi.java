@@ -24,7 +24,6 @@ import org.skep.docker.api.call.ErrorAnswer;
 import org.skep.docker.api.call.Headed;
 import org.skep.docker.api.call.OwnEngine;
 import org.skep.docker.api.call.Reads;
-import org.skep.docker.api.call.RecentAnswers;
 import org.skep.docker.api.call.Routes;
 import org.skep.docker.api.call.Target;
 import org.skep.docker.api.swarm.AttachmentCalls;
@@ -66,10 +65,7 @@ public final class DockerApi implements HttpHandler {
             "system",
             "volumes");
 
-    private static final Set<String> READS = Set.of("GET", "HEAD");
-
     private final Attendance attendance = new Attendance();
-    private final RecentAnswers recent = new RecentAnswers();
     private final Routes routes = new Routes();
     private final OwnEngine engine = new OwnEngine(() -> this.calls);
     private final Map<String, String> headers;
@@ -89,7 +85,7 @@ public final class DockerApi implements HttpHandler {
                 "linux",
                 "Server",
                 "Skep/" + config.version() + " (linux)");
-        Reads reads = new Reads(recent);
+        Reads reads = new Reads();
         Membership membership = new Membership(swarm);
         new SystemCalls(control, swarm, config, engine, new EngineBuilder(engine, attendance), reads).offer(routes);
         new SwarmCalls(control, swarm).offer(routes);
@@ -118,8 +114,7 @@ public final class DockerApi implements HttpHandler {
 
     @Override
     public void handle(Exchange exchange) throws IOException {
-        boolean changes = !READS.contains(exchange.method());
-        Headed headed = new Headed(exchange, headers, changes ? recent::changed : () -> {});
+        Headed headed = new Headed(exchange, headers, () -> {});
         try {
             headed.principal().<Void, IOException>run(() -> {
                 answer(headed);

@@ -230,6 +230,21 @@ class DockerApiTest {
     }
 
     @Test
+    void aWriteThroughAnotherEntryPointIsInTheNextRead() throws IOException {
+        for (int i = 0; i < 20; i++) {
+            String name = "new" + i;
+            assertThat(get("/services/" + name).status).isEqualTo(404);
+            assertThat(get("/services").text()).doesNotContain("\"Name\":\"" + name + "\"");
+
+            services.add(service(name));
+
+            assertThat(get("/services/" + name).status).isEqualTo(200);
+            assertThat(get("/services").text()).contains("\"Name\":\"" + name + "\"");
+            services.remove(service(name));
+        }
+    }
+
+    @Test
     void whatSomebodyRemovesIsGoneFromTheNextList() throws IOException {
         assertThat(get("/services").text()).contains("db1");
         assertThat(ask(OPERATOR, "DELETE", "/services/db1", "").status).isEqualTo(200);

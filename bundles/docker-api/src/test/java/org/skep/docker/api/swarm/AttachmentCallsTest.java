@@ -18,7 +18,6 @@ import org.skep.control.Swarm;
 import org.skep.docker.api.call.Headed;
 import org.skep.docker.api.call.OwnEngine;
 import org.skep.docker.api.call.Reads;
-import org.skep.docker.api.call.RecentAnswers;
 import org.skep.docker.api.call.Routes;
 import org.skep.docker.api.call.Target;
 import org.skep.docker.api.testing.Asked;
@@ -46,7 +45,7 @@ class AttachmentCallsTest {
                         new Membership(Partly.a(Swarm.class, Map.of("membership", args -> status))),
                         new OwnEngine(() -> null),
                         () -> engine,
-                        new Reads(new RecentAnswers())))
+                        new Reads()))
                 .offer(routes);
     }
 

@@ -18,7 +18,6 @@ import org.skep.control.Tasks;
 import org.skep.docker.api.call.Headed;
 import org.skep.docker.api.call.OwnEngine;
 import org.skep.docker.api.call.Reads;
-import org.skep.docker.api.call.RecentAnswers;
 import org.skep.docker.api.call.Routes;
 import org.skep.docker.api.call.Target;
 import org.skep.docker.api.testing.Asked;
@@ -57,7 +56,7 @@ class NetworkCallsTest {
                         new Membership(Partly.a(Swarm.class, Map.of("membership", args -> status))),
                         new OwnEngine(() -> null),
                         () -> null,
-                        new Reads(new RecentAnswers()))
+                        new Reads())
                 .offer(routes);
     }
 

@@ -24,7 +24,6 @@ import org.skep.docker.api.call.Filters;
 import org.skep.docker.api.call.Headed;
 import org.skep.docker.api.call.OwnEngine;
 import org.skep.docker.api.call.Reads;
-import org.skep.docker.api.call.RecentAnswers;
 import org.skep.docker.api.call.Routes;
 import org.skep.docker.api.call.Target;
 import org.skep.docker.api.testing.Asked;
@@ -65,7 +64,7 @@ class VolumeCallsTest {
                                         args -> Partly.a(HostAccessGuard.class, Map.of("createVolume", none -> null)))),
                         new Membership(Partly.a(Swarm.class, Map.of("membership", args -> status))),
                         new OwnEngine(() -> Partly.a(EngineCalls.class, Map.of("ask", args -> ask()))),
-                        new Reads(new RecentAnswers()))
+                        new Reads())
                 .offer(routes);
     }
 
