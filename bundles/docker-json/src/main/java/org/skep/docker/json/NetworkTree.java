@@ -58,6 +58,45 @@ public final class NetworkTree {
                 .put("Labels", Tree.sorted(network.getSpec().getAnnotations().getLabelsMap()));
     }
 
+    /** The network of a task's attachment. Docker uses the swarm object here, not the format of {@code GET /networks}. */
+    static Map<String, Object> inTask(Network network) {
+        return Tree.object(network.getId(), network.getMeta())
+                .put("Spec", swarmSpec(network.getSpec()))
+                .put("DriverState", Form.DRIVER.write().apply(network.getDriverState()))
+                .has(network.hasIpam(), "IPAMOptions", network.getIpam(), NetworkTree::swarmIpam)
+                .build();
+    }
+
+    private static Map<String, Object> swarmSpec(NetworkSpec spec) {
+        return new Tree()
+                .put("Name", spec.getAnnotations().getName())
+                .put("Labels", Tree.sorted(spec.getAnnotations().getLabelsMap()))
+                .has(spec.hasDriverConfig(), "DriverConfiguration", spec.getDriverConfig(), Form.DRIVER.write())
+                .some("IPv6Enabled", spec.getIpv6Enabled())
+                .some("Internal", spec.getInternal())
+                .some("Attachable", spec.getAttachable())
+                .some("Ingress", spec.getIngress())
+                .has(spec.hasIpam(), "IPAMOptions", spec.getIpam(), NetworkTree::swarmIpam)
+                // Docker reports this scope for every network of a task, also for bridges.
+                .put("Scope", "swarm")
+                .build();
+    }
+
+    private static Map<String, Object> swarmIpam(IPAMOptions ipam) {
+        String name = ipam.getDriver().getName();
+        Tree driver = new Tree()
+                .put("Name", name.isEmpty() ? IPAM : name)
+                .some("Options", Tree.sorted(ipam.getDriver().getOptionsMap()));
+        return new Tree()
+                .put("Driver", driver.build())
+                .some("Configs", Tree.list(ipam.getConfigsList(), config -> new Tree()
+                        .some("Subnet", config.getSubnet())
+                        .some("Range", config.getRange())
+                        .some("Gateway", config.getGateway())
+                        .build()))
+                .build();
+    }
+
     /** A network that a client asks for. */
     public static NetworkSpec spec(JsonValue json) {
         json.get("EnableIPv4").filter(on -> !on.flag()).ifPresent(off -> {

@@ -45,7 +45,7 @@ public final class TaskTree {
                 .put("Status", status(task.getStatus()))
                 .put("DesiredState", Tree.word(task.getDesiredState()))
                 .some("NetworksAttachments", Tree.list(task.getNetworksList(), attachment -> new Tree()
-                        .put("Network", NetworkTree.of(attachment.getNetwork()).build())
+                        .put("Network", NetworkTree.inTask(attachment.getNetwork()))
                         .put("Addresses", List.copyOf(attachment.getAddressesList()))
                         .build()))
                 .some("Volumes", Tree.list(task.getVolumesList(), volume -> new Tree()
