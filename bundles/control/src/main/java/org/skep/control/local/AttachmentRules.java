@@ -27,9 +27,6 @@ final class AttachmentRules {
                     "network " + LocalNetworks.name(network) + " is being removed",
                     "it is gone when the last task on it has ended: try again then");
         }
-        if (attachment.getDriverAttachmentOptsCount() > 0) {
-            throw ControlErrors.notSupported("a driver option for one service's network", "");
-        }
         if (attachment.getAddressesCount() > 0) {
             checkAddresses(attachment.getAddressesList(), network, service);
         }

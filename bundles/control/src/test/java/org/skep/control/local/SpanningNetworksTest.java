@@ -166,6 +166,19 @@ class SpanningNetworksTest {
         new LocalServices(unable.access, new Strategies(), unable.drivers).create(publishing("web", 80), ANN);
     }
 
+    @Test
+    void driverOptionsOfAnAttachmentAreStored() {
+        networks.create(subnet("front", "10.0.5.0/24"));
+        ServiceSpec.Builder spec = Manager.attached("web", "front").toBuilder();
+        spec.getTaskBuilder().getNetworksBuilder(0).putDriverAttachmentOpts("k", "v");
+
+        services.create(spec.build(), ANN);
+
+        assertThat(services.get("web").getSpec().getTask().getNetworks(0).getDriverAttachmentOptsMap())
+                .containsEntry("k", "v")
+                .hasSize(1);
+    }
+
     private static ServiceSpec at(String network, String address, int replicas) {
         ServiceSpec.Builder spec = Manager.attached("web", network).toBuilder();
         spec.getReplicatedBuilder().setReplicas(replicas);
