@@ -25,11 +25,12 @@ final class ResourceRules {
         Resources reservations = requirements.getReservations();
         checkAmounts("limit", limits);
         checkAmounts("reservation", reservations);
-        if (limits.getNanoCpus() != 0 && reservations.getNanoCpus() > limits.getNanoCpus()) {
-            throw overLimit("CPU", cpus(reservations.getNanoCpus()), cpus(limits.getNanoCpus()));
-        }
+        // The engine refuses such a container. It accepts a CPU reservation above the limit, which only affects placement.
         if (limits.getMemoryBytes() != 0 && reservations.getMemoryBytes() > limits.getMemoryBytes()) {
-            throw overLimit("memory", bytes(reservations.getMemoryBytes()), bytes(limits.getMemoryBytes()));
+            throw invalid(
+                    "memory reservation of " + bytes(reservations.getMemoryBytes()) + " is greater than the limit of "
+                            + bytes(limits.getMemoryBytes()),
+                    "reserve at most the limit");
         }
         if (limits.getGenericCount() > 0) {
             throw invalid(
@@ -94,12 +95,6 @@ final class ResourceRules {
         if (swappiness < -1 || swappiness > 100) {
             throw invalid("memory swappiness " + swappiness + " is out of range", "from 0 to 100, or -1 for none");
         }
-    }
-
-    private static SkepException overLimit(String what, String reservation, String limit) {
-        return invalid(
-                what + " reservation of " + reservation + " is greater than the limit of " + limit,
-                "reserve at most the limit");
     }
 
     private static String cpus(long nanos) {

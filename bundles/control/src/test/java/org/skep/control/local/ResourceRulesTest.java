@@ -1,5 +1,6 @@
 package org.skep.control.local;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.skep.control.local.Rows.bad;
 import static org.skep.control.local.Rows.resources;
 
@@ -29,10 +30,6 @@ class ResourceRulesTest {
                                 s)
                         .getReservationsBuilder()
                         .setMemoryBytes(4_194_303)),
-                bad("CPU reservation over limit", "INVALID_RESOURCES", "2 is greater than the limit of 1.5", s -> {
-                    resources(s).getLimitsBuilder().setNanoCpus(1_500_000_000);
-                    resources(s).getReservationsBuilder().setNanoCpus(2_000_000_000);
-                }),
                 bad("memory reservation over limit", "INVALID_RESOURCES", "6000000 bytes is greater", s -> {
                     resources(s).getLimitsBuilder().setMemoryBytes(5_000_000);
                     resources(s).getReservationsBuilder().setMemoryBytes(6_000_000);
@@ -95,6 +92,15 @@ class ResourceRulesTest {
                 .addGeneric(number("ssd.fast-1", 1));
 
         ServiceRules.check(spec.build());
+    }
+
+    @Test
+    void acceptsACpuReservationAboveTheLimit() {
+        ServiceSpec.Builder spec = Manager.spec("web").toBuilder();
+        resources(spec).getLimitsBuilder().setNanoCpus(250_000_000);
+        resources(spec).getReservationsBuilder().setNanoCpus(500_000_000);
+
+        assertThatCode(() -> ServiceRules.check(spec.build())).doesNotThrowAnyException();
     }
 
     private static GenericResource.Builder number(String kind, long value) {
