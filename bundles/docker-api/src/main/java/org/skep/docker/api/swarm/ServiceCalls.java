@@ -121,12 +121,16 @@ public record ServiceCalls(Control control, OwnEngine engine, Reads reads) {
     }
 
     private void create(Call call) throws IOException {
-        ServiceSpec spec = new RegistryLogin(control)
-                .apply(call, new ServiceNetworks(engine).ofSwarm(ServiceTree.spec(wanted(call))));
+        JsonValue json = wanted(call);
+        ServiceSpec spec =
+                new RegistryLogin(control).apply(call, new ServiceNetworks(engine).ofSwarm(ServiceTree.spec(json)));
         Service service = control.services().create(spec, call.by());
         Map<String, Object> answer = new HashMap<>();
         answer.put("ID", service.getId());
-        answer.put("Warnings", null);
+        answer.put(
+                "Warnings",
+                DeprecatedNetworks.warnings(json, ServiceSpec.getDefaultInstance())
+                        .orElse(null));
         call.answer(201, answer);
     }
 
@@ -147,7 +151,8 @@ public record ServiceCalls(Control control, OwnEngine engine, Reads reads) {
             control.services().update(service.getId(), version, spec, call.by());
         }
         Map<String, Object> answer = new HashMap<>();
-        answer.put("Warnings", null);
+        answer.put(
+                "Warnings", DeprecatedNetworks.warnings(json, service.getSpec()).orElse(null));
         call.answer(answer);
     }
 
