@@ -32,27 +32,37 @@ public record ErrorAnswer(int status, String message, boolean json) {
             Map.entry("CONTAINER_NOT_FOUND", new Rule(404, "No such container")),
             Map.entry(ErrorCodes.OUT_OF_SEQUENCE, new Rule(500, "update out of sequence")),
             Map.entry("NAME_CONFLICT", new Rule(409, "already exists")),
-            Map.entry(ErrorCodes.NOT_A_MANAGER, new Rule(503, "This node is not a swarm manager")),
+            Map.entry(ErrorCodes.NOT_A_MANAGER, new Rule(503, "")),
             Map.entry("NOT_IN_SWARM", new Rule(503, "This node is not part of a swarm")),
-            Map.entry("ALREADY_IN_SWARM", new Rule(503, "This node is already part of a swarm")),
+            Map.entry("ALREADY_IN_SWARM", new Rule(503, "")),
             Map.entry("FORCE_REQUIRED", new Rule(503, "--force")),
             Map.entry("JOIN_PENDING", new Rule(503, "")),
-            Map.entry("LOCKED", new Rule(503, "needs to be unlocked")),
-            Map.entry("INVALID_UNLOCK_KEY", new Rule(401, "")),
-            Map.entry("NOT_LOCKED", new Rule(409, "")),
+            Map.entry("LOCKED", new Rule(503, "")),
+            Map.entry("INVALID_UNLOCK_KEY", new Rule(401, "invalid key")),
+            Map.entry("NOT_LOCKED", new Rule(409, "swarm is not locked")),
             Map.entry(ErrorCodes.NO_LEADER, new Rule(503, "")),
             Map.entry(ErrorCodes.OUTCOME_UNKNOWN, new Rule(500, "")),
             Map.entry(ErrorCodes.IN_USE, new Rule(400, "")),
             Map.entry(ErrorCodes.IN_USE_BRIEFLY, new Rule(400, "")),
-            Map.entry("LAST_MANAGER", new Rule(400, "")),
-            Map.entry("QUORUM_LOSS", new Rule(400, "")),
+            Map.entry("LAST_MANAGER", new Rule(400, "attempting to demote the last manager of the swarm")),
+            Map.entry("QUORUM_LOSS", new Rule(400, "this would result in a loss of quorum")),
             Map.entry("NODE_DOWN", new Rule(400, "")),
             Map.entry("NODE_NOT_DOWN", new Rule(400, "is not down")),
             Map.entry("NODE_IS_MANAGER", new Rule(400, "")),
-            Map.entry("NO_PREVIOUS_SPEC", new Rule(400, "")),
+            Map.entry("NO_PREVIOUS_SPEC", new Rule(400, "does not have a previous spec")),
             Map.entry("LOGIN_REFUSED", new Rule(401, "")),
             Map.entry("NOT_SUPPORTED", new Rule(501, "")),
-            Map.entry("MODE_CHANGE", new Rule(501, "")));
+            Map.entry("MODE_CHANGE", new Rule(501, "service mode change is not allowed")));
+
+    private static final String NOT_A_MANAGER = "This node is not a swarm manager.";
+
+    /** Clients compare these messages in full. */
+    private static final Map<String, String> EXACT = Map.of(
+            "ALREADY_IN_SWARM",
+            "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.",
+            "LOCKED",
+            "Swarm is encrypted and needs to be unlocked before it can be used."
+                    + " Please use \"docker swarm unlock\" to unlock it.");
 
     public static ErrorAnswer of(SkepException refusal) {
         if (refusal.code().startsWith(ENGINE)) {
@@ -60,6 +70,12 @@ public record ErrorAnswer(int status, String message, boolean json) {
                     Integer.parseInt(refusal.code().substring(ENGINE.length())), refusal.getMessage(), true);
         }
         Rule rule = RULES.getOrDefault(refusal.code(), new Rule(status(refusal), ""));
+        if (EXACT.containsKey(refusal.code())) {
+            return new ErrorAnswer(rule.status(), EXACT.get(refusal.code()), true);
+        }
+        if (refusal.code().equals(ErrorCodes.NOT_A_MANAGER)) {
+            return new ErrorAnswer(rule.status(), notAManager(refusal), true);
+        }
         // Clients read the end of this one.
         boolean bare = refusal.code().equals(ErrorCodes.OUT_OF_SEQUENCE);
         String message =
@@ -67,6 +83,14 @@ public record ErrorAnswer(int status, String message, boolean json) {
         // Clients of versions that are not offered any more print what they get as it is.
         boolean json = !refusal.code().equals(VERSION_TOO_OLD);
         return new ErrorAnswer(rule.status(), with(rule.words(), message), json);
+    }
+
+    /** Clients look for Docker's first sentence, including its full stop. The advice depends on the node's state. */
+    private static String notAManager(SkepException refusal) {
+        String rest = NOT_A_MANAGER.equalsIgnoreCase(refusal.getMessage() + ".") ? refusal.hint() : refusal.line();
+        return rest.isEmpty()
+                ? NOT_A_MANAGER
+                : NOT_A_MANAGER + " " + rest.substring(0, 1).toUpperCase(Locale.ROOT) + rest.substring(1) + ".";
     }
 
     /** Clients compare it letter by letter. */
