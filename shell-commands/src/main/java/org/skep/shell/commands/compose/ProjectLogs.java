@@ -44,6 +44,7 @@ final class ProjectLogs {
                             }
                         },
                         printer::warn);
+        printer.endLines();
     }
 
     private String prefix(LogContext context) {

@@ -37,5 +37,8 @@ public final class LogFlags {
         LogPrefix prefix = new LogPrefix(control, !noTaskIds, noTrunc, !noResolve);
         LogPrinter printer = new LogPrinter(session, raw ? task -> "" : prefix::of, timestamps, details);
         control.logs().read(source, range.query(session, now), printer::print, printer::warn);
+        if (!raw) {
+            printer.endLines();
+        }
     }
 }

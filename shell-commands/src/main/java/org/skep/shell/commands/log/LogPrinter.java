@@ -1,6 +1,9 @@
 package org.skep.shell.commands.log;
 
 import java.io.PrintStream;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.api.command.Session;
@@ -10,13 +13,19 @@ import org.skep.protocol.LogStream;
 import org.skep.protocol.Times;
 import org.skep.shell.commands.listing.Texts;
 
-/** Prints lines of log as they come: what tasks wrote to standard error goes to standard error. */
+/**
+ * Prints lines of log as they come: what tasks wrote to standard error goes to standard error. A long line arrives in several
+ * messages, and only the last one ends with a line feed. The line is printed whole unless another task's output interrupts it.
+ */
 public final class LogPrinter {
 
     private final Session session;
     private final Function<LogContext, String> prefix;
     private final boolean timestamps;
     private final boolean details;
+
+    /** For each stream whose last line is unfinished, the ID of the task that wrote the line. */
+    private final Map<LogStream, String> unfinished = new EnumMap<>(LogStream.class);
 
     public LogPrinter(Session session, Function<LogContext, String> prefix, boolean timestamps, boolean details) {
         this.session = session;
@@ -26,12 +35,46 @@ public final class LogPrinter {
     }
 
     public synchronized void warn(String warning) {
+        endLine(LogStream.LOG_STREAM_STDERR);
         session.err().println("warning: " + warning);
         session.err().flush();
     }
 
     public synchronized void print(LogMessage message) {
-        PrintStream out = message.getStream() == LogStream.LOG_STREAM_STDERR ? session.err() : session.out();
+        LogStream stream = message.getStream();
+        String task = message.getContext().getTaskId();
+        PrintStream out = output(stream);
+        if (!task.equals(unfinished.get(stream))) {
+            endLine(stream);
+            out.print(front(message));
+        }
+        byte[] data = message.getData().toByteArray();
+        out.write(data, 0, data.length);
+        if (data.length > 0 && data[data.length - 1] == '\n') {
+            unfinished.remove(stream);
+        } else {
+            unfinished.put(stream, task);
+        }
+        out.flush();
+    }
+
+    /** Adds the line feed that the last line of a stream may lack. */
+    public synchronized void endLines() {
+        List.copyOf(unfinished.keySet()).forEach(this::endLine);
+    }
+
+    private void endLine(LogStream stream) {
+        if (unfinished.remove(stream) != null) {
+            output(stream).write('\n');
+            output(stream).flush();
+        }
+    }
+
+    private PrintStream output(LogStream stream) {
+        return stream == LogStream.LOG_STREAM_STDERR ? session.err() : session.out();
+    }
+
+    private String front(LogMessage message) {
         StringBuilder front = new StringBuilder();
         if (timestamps) {
             front.append(Texts.stamp(Times.instant(message.getTimestamp()))).append(' ');
@@ -43,12 +86,6 @@ public final class LogPrinter {
                             .collect(Collectors.joining(",")))
                     .append(' ');
         }
-        byte[] data = message.getData().toByteArray();
-        out.print(front);
-        out.write(data, 0, data.length);
-        if (data.length == 0 || data[data.length - 1] != '\n') {
-            out.write('\n');
-        }
-        out.flush();
+        return front.toString();
     }
 }

@@ -83,6 +83,27 @@ class LogCommandsTest {
     }
 
     @Test
+    void rawOutputJoinsThePiecesOfALongLine() {
+        Task task = control.tasks.get(2);
+        String piece = "x".repeat(64 * 1024);
+        control.logs.add(line(task, LogStream.LOG_STREAM_STDOUT, piece));
+        control.logs.add(line(task, LogStream.LOG_STREAM_STDERR, "oops\n"));
+        control.logs.add(line(task, LogStream.LOG_STREAM_STDOUT, piece));
+        control.logs.add(line(task, LogStream.LOG_STREAM_STDOUT, "end\n"));
+        control.logs.add(line(task, LogStream.LOG_STREAM_STDOUT, "last"));
+        Lines.run(new ServiceLogs(control, CLOCK), session, "--raw", "web");
+        assertThat(session.printed()).isEqualTo(piece + piece + "end\nlast");
+    }
+
+    @Test
+    void aLineInPiecesHasOnePrefix() {
+        control.logs.add(line(control.tasks.get(0), LogStream.LOG_STREAM_STDOUT, "one "));
+        control.logs.add(line(control.tasks.get(0), LogStream.LOG_STREAM_STDOUT, "line"));
+        Lines.run(new ServiceLogs(control, CLOCK), session, "--no-task-ids", "web");
+        assertThat(session.printed()).isEqualTo("web.10@host1    | one line\n");
+    }
+
+    @Test
     void askForLinesUntilAMomentThatMatch() {
         Lines.run(
                 new ServiceLogs(control, CLOCK),

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -17,9 +18,11 @@ import org.skep.protocol.Times;
 /**
  * Lines of log as clients read them: each a frame that says which stream it is from, unless it is from a terminal.
  *
- * @param framed whether there are frames
+ * <p>A long line arrives in several messages, and only the last one ends with a line feed. The line stays whole unless
+ * another task's output interrupts it. With timestamps or details, each message becomes a line of its own, because clients
+ * expect these at the start of every frame. One instance serves one response.
  */
-record LogFrames(boolean framed, boolean timestamps, boolean details) {
+final class LogFrames {
 
     private static final ByteString END = ByteString.copyFromUtf8("\n");
     private static final int HEADER = 8;
@@ -30,6 +33,20 @@ record LogFrames(boolean framed, boolean timestamps, boolean details) {
     /** Clients cut the line at its first blank: it always has nine decimals. */
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'").withZone(ZoneOffset.UTC);
+
+    private final boolean framed;
+    private final boolean timestamps;
+    private final boolean details;
+
+    /** For each stream whose last line is unfinished, the ID of the task that wrote the line. */
+    private final Map<LogStream, String> unfinished = new EnumMap<>(LogStream.class);
+
+    /** @param framed whether there are frames */
+    LogFrames(boolean framed, boolean timestamps, boolean details) {
+        this.framed = framed;
+        this.timestamps = timestamps;
+        this.details = details;
+    }
 
     byte[] of(LogMessage line) {
         StringBuilder front = new StringBuilder();
@@ -42,10 +59,22 @@ record LogFrames(boolean framed, boolean timestamps, boolean details) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         text.writeBytes(front.toString().getBytes(StandardCharsets.UTF_8));
         text.writeBytes(line.getData().toByteArray());
+        String task = line.getContext().getTaskId();
+        String previous = unfinished.remove(line.getStream());
         if (!line.getData().endsWith(END)) {
-            text.write('\n');
+            if (timestamps || details) {
+                text.write('\n');
+            } else {
+                unfinished.put(line.getStream(), task);
+            }
         }
-        return frame(line.getStream() == LogStream.LOG_STREAM_STDERR ? ERR : OUT, text.toByteArray());
+        byte stream = line.getStream() == LogStream.LOG_STREAM_STDERR ? ERR : OUT;
+        ByteArrayOutputStream frames = new ByteArrayOutputStream();
+        if (previous != null && !previous.equals(task)) {
+            frames.writeBytes(frame(stream, END.toByteArray()));
+        }
+        frames.writeBytes(frame(stream, text.toByteArray()));
+        return frames.toByteArray();
     }
 
     /** Clients print it as an error. */

@@ -38,6 +38,30 @@ class LogFramesTest {
     void linesOfTerminalsAreAsTheyAre() {
         assertThat(new LogFrames(false, false, false).of(LINE))
                 .asString(StandardCharsets.UTF_8)
-                .isEqualTo("hello\n");
+                .isEqualTo("hello");
+    }
+
+    @Test
+    void thePiecesOfALineGetNoLineFeed() {
+        LogFrames frames = new LogFrames(true, false, false);
+
+        assertThat(frames.of(piece("t1", "a"))).containsExactly(2, 0, 0, 0, 0, 0, 0, 1, 'a');
+        assertThat(frames.of(piece("t1", "b\n"))).containsExactly(2, 0, 0, 0, 0, 0, 0, 2, 'b', '\n');
+        assertThat(frames.of(piece("t2", "c"))).containsExactly(2, 0, 0, 0, 0, 0, 0, 1, 'c');
+    }
+
+    @Test
+    void outputOfAnotherTaskStartsOnANewLine() {
+        LogFrames frames = new LogFrames(false, false, false);
+
+        assertThat(frames.of(piece("t1", "a"))).containsExactly('a');
+        assertThat(frames.of(piece("t2", "b\n"))).containsExactly('\n', 'b', '\n');
+    }
+
+    private static LogMessage piece(String task, String text) {
+        return LINE.toBuilder()
+                .setContext(LogContext.newBuilder().setTaskId(task))
+                .setData(ByteString.copyFromUtf8(text))
+                .build();
     }
 }
