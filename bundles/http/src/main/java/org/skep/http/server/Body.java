@@ -59,7 +59,7 @@ final class Body extends InputStream {
         }
         int count = input.read(target, offset, (int) Math.min(length, left));
         if (count < 0) {
-            throw new EOFException("the other side ended within a request");
+            throw truncated();
         }
         left -= count;
         ended = !chunked && left == 0;
@@ -67,11 +67,11 @@ final class Body extends InputStream {
     }
 
     private void nextChunk() throws IOException {
-        if (!first && !input.line(LONGEST_LINE).isEmpty()) {
+        if (!first && !line().isEmpty()) {
             throw new Refusal("a chunk is longer than it says");
         }
         first = false;
-        Matcher chunk = CHUNK.matcher(input.line(LONGEST_LINE));
+        Matcher chunk = CHUNK.matcher(line());
         if (!chunk.matches()) {
             throw new Refusal("a chunk does not begin with its length");
         }
@@ -83,11 +83,29 @@ final class Body extends InputStream {
     }
 
     private void skipTrailers() throws IOException {
-        for (int i = 0; !input.line(LONGEST_LINE).isEmpty(); i++) {
+        for (int i = 0; !line().isEmpty(); i++) {
             if (i == MOST_TRAILERS) {
                 throw new Refusal("there are more than " + MOST_TRAILERS + " headers after the body");
             }
         }
+    }
+
+    /** A line of the chunked framing. */
+    private String line() throws IOException {
+        try {
+            return input.line(LONGEST_LINE);
+        } catch (EOFException e) {
+            throw truncated();
+        } catch (Refusal e) {
+            // Status 431 and its message are about the head.
+            throw e.status() == 431
+                    ? new Refusal("a chunk header or trailer is longer than " + LONGEST_LINE + " bytes")
+                    : e;
+        }
+    }
+
+    private static Refusal truncated() {
+        return new Refusal("the connection ended before the end of the request body");
     }
 
     /** Reads over the rest. @return whether it ended within so many bytes */

@@ -147,6 +147,28 @@ class RequestTest {
         assertThat(seen).containsExactly("POST /1 {} ab", "GET /2 {} ", "POST /1 {} ab", "GET /2 {} ");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Content-Length: 5||hel",
+                "Transfer-Encoding: chunked||5|hel",
+                "Transfer-Encoding: chunked||5|hello|",
+                "Transfer-Encoding: chunked||0|"
+            })
+    void aTruncatedBodyIsTheClientsError(String rest) {
+        assertThat(ask(lines("POST /a HTTP/1.1|Host: x|" + rest)))
+                .startsWith("HTTP/1.1 400 ")
+                .contains("before the end of the request body");
+        assertThat(seen).isEmpty();
+    }
+
+    @Test
+    void chunkHeadersHaveALimit() {
+        String request = "POST /a HTTP/1.1|Host: x|Transfer-Encoding: chunked||1;" + "x".repeat(5_000) + "|a|0||";
+
+        assertThat(ask(lines(request))).startsWith("HTTP/1.1 400 ").contains("longer than 4096 bytes");
+    }
+
     @Test
     void headsHaveALimit() {
         String many = "X: y|".repeat(300);
