@@ -10,6 +10,7 @@ import org.skep.protocol.NodeSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.Version;
+import org.skep.store.Revisions;
 import org.skep.store.View;
 
 /**
@@ -39,7 +40,7 @@ record RestoredSwarm(NodeRecord self, String hostname, Backup backup, Certificat
         objects.addAll(then.configs().all());
         then.services().all().forEach(service -> objects.add(inNewLog(service)));
         then.tasks().all().forEach(task -> objects.add(inNewLog(task, then)));
-        objects.addAll(then.revisions().all());
+        then.revisions().all().forEach(revision -> objects.add(Revisions.restored(revision)));
         // Nobody has the files of an upgrade any more.
         objects.add(backup.cluster().toBuilder().clearUpgrade().build());
         return objects;

@@ -13,19 +13,25 @@ import org.skep.protocol.Annotations;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigSpec;
+import org.skep.protocol.Meta;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.RootCA;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.Times;
 import org.skep.protocol.Version;
+import org.skep.protocol.revision.Revision;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.upgrade.Upgrade;
+import org.skep.store.Revisions;
 import org.skep.store.View;
 
 /** A node in no swarm goes on with one from a backup: a manager, a worker, and a service with an outdated task. */
 class NodeRestoreTest extends LocalNodeSetup {
+
+    private static final Instant DEPLOYED = Instant.parse("2020-02-03T04:05:06Z");
 
     private static final Backup BACKUP = Backup.of(
             Instant.EPOCH,
@@ -46,6 +52,12 @@ class NodeRestoreTest extends LocalNodeSetup {
                             .build(),
                     ObjectChange.newBuilder()
                             .setService(Service.newBuilder().setId("s").setSpecVersion(version(70)))
+                            .build(),
+                    ObjectChange.newBuilder()
+                            .setRevision(Revision.newBuilder()
+                                    .setId("s.1")
+                                    .setNumber(1)
+                                    .setMeta(Meta.newBuilder().setCreatedAt(Times.timestamp(DEPLOYED))))
                             .build(),
                     task("present", 70),
                     task("outdated", 60)));
@@ -72,6 +84,9 @@ class NodeRestoreTest extends LocalNodeSetup {
         assertThat(now.nodes().get(id).orElseThrow().getRole()).isEqualTo(NodeRole.NODE_ROLE_MANAGER);
         assertThat(now.nodes().get("m").orElseThrow().getRole()).isEqualTo(NodeRole.NODE_ROLE_WORKER);
         assertThat(now.nodes().get("w")).isPresent();
+        assertThat(Revisions.of(now, "s"))
+                .extracting(revision -> Times.instant(revision.getMeta().getCreatedAt()))
+                .containsExactly(DEPLOYED);
         Service service = now.services().get("s").orElseThrow();
         assertThat(now.tasks().get("present").orElseThrow().getSpecVersion()).isEqualTo(service.getSpecVersion());
         // A later change of the service gets a version of the new log, which no task from before may have.

@@ -83,11 +83,28 @@ public final class Revisions {
     public static List<Revision> of(View view, String owner) {
         return view.revisions().withIdPrefix(owner + ".").stream()
                 .sorted(Comparator.comparingLong(Revision::getNumber).reversed())
+                .map(Revisions::withOriginalDate)
                 .toList();
     }
 
     public static Optional<Revision> of(View view, String owner, long number) {
-        return view.revisions().get(id(owner, number));
+        return view.revisions().get(id(owner, number)).map(Revisions::withOriginalDate);
+    }
+
+    /** A revision from a backup, prepared so that it keeps its date when it is created again. */
+    public static Revision restored(Revision revision) {
+        return revision.toBuilder()
+                .setOriginallyCreatedAt(withOriginalDate(revision).getMeta().getCreatedAt())
+                .build();
+    }
+
+    private static Revision withOriginalDate(Revision revision) {
+        if (!revision.hasOriginallyCreatedAt()) {
+            return revision;
+        }
+        Revision.Builder dated = revision.toBuilder();
+        dated.getMetaBuilder().setCreatedAt(revision.getOriginallyCreatedAt());
+        return dated.build();
     }
 
     /** Removes those of a service or stack that is removed. */

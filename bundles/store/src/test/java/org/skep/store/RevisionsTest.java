@@ -48,4 +48,19 @@ class RevisionsTest {
         assertThat(Revisions.of(store.view(), "s")).isEmpty();
         assertThat(Revisions.of(store.view(), "s2")).hasSize(1);
     }
+
+    @Test
+    void aRevisionKeepsItsDateThroughTwoRestores() {
+        Revision.Builder original = Revision.newBuilder().setId("s.1").setNumber(1);
+        original.getMetaBuilder().getCreatedAtBuilder().setSeconds(1_000);
+        store.write(tx -> tx.create(Revisions.restored(original.build())));
+        Revision inBackup = store.view().revisions().get("s.1").orElseThrow();
+
+        try (TestStore second = new TestStore()) {
+            second.write(tx -> tx.create(Revisions.restored(inBackup)));
+
+            assertThat(Revisions.of(second.view(), "s").get(0).getMeta().getCreatedAt())
+                    .isEqualTo(original.getMeta().getCreatedAt());
+        }
+    }
 }

@@ -121,6 +121,7 @@ public final class LocalBackups {
         return then.revisions().all().stream()
                 .filter(Revision::hasStack)
                 .filter(revision -> Revisions.of(now, owner(revision)).isEmpty())
+                .map(Revisions::restored)
                 .toList();
     }
 
