@@ -1,6 +1,7 @@
 package org.skep.control;
 
 import java.util.List;
+import org.skep.api.SkepException;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 
@@ -9,7 +10,29 @@ public interface Nodes {
 
     List<Node> list();
 
+    /** If several nodes have the host name and only one of them is not down, returns that node. */
     Node get(String reference);
+
+    /**
+     * As {@link #get}, but refuses a host name that several nodes have: the user may mean the node that is down.
+     *
+     * @throws SkepException {@code AMBIGUOUS}
+     */
+    default Node getForRemoval(String reference) {
+        Node node = get(reference);
+        if (node.getDescription().getHostname().equals(reference) && !node.getId().equals(reference)) {
+            long matches = list().stream()
+                    .filter(other -> other.getDescription().getHostname().equals(reference))
+                    .count();
+            if (matches > 1) {
+                throw SkepException.user(
+                        "AMBIGUOUS",
+                        "node " + reference + " is ambiguous (" + matches + " matches found)",
+                        "use the ID, which \"node ls\" shows");
+            }
+        }
+        return node;
+    }
 
     /**
      * Changes what is wanted of a node, its role among other things. Asking for the role it has is right, and changes nothing.

@@ -41,7 +41,7 @@ record NodesClient(Api api, Supplier<String> self) implements Nodes {
 
     @Override
     public void remove(String reference, boolean force) {
-        String id = get(reference).getId();
+        String id = getForRemoval(reference).getId();
         api.ask(leader -> leader.removeNode(
                 RemoveNodeRequest.newBuilder().setReference(id).setForce(force).build()));
     }

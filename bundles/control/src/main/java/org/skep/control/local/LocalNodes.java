@@ -18,6 +18,7 @@ import org.skep.control.neighbour.Neighbour;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
+import org.skep.protocol.NodeStatus;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.NodeList;
 import org.skep.store.Consensus;
@@ -83,7 +84,20 @@ public final class LocalNodes {
     }
 
     public Node get(String reference) {
-        return filled(find(store.view(), reference));
+        View view = store.view();
+        return filled(onlyLiveNode(view, reference).orElseGet(() -> find(view, reference)));
+    }
+
+    /** A host that was restored or joined again leaves a node of the same name behind, which is down. */
+    private static Optional<Node> onlyLiveNode(View view, String hostname) {
+        if (hostname.isEmpty() || hostname.equals(SELF) || view.nodes().get(hostname).isPresent()) {
+            return Optional.empty();
+        }
+        List<Node> live = view.nodes().all().stream()
+                .filter(node -> node.getDescription().getHostname().equals(hostname))
+                .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN)
+                .toList();
+        return live.size() == 1 ? Optional.of(live.get(0)) : Optional.empty();
     }
 
     private Node filled(Node node) {

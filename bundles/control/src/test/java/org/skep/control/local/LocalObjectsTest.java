@@ -34,6 +34,7 @@ import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
+import org.skep.protocol.NodeStatus;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
@@ -374,6 +375,17 @@ class LocalObjectsTest {
             assertThatThrownBy(() -> nodes.get("twin")).isInstanceOfSatisfying(SkepException.class, e -> assertThat(
                             e.line())
                     .isEqualTo("node twin is ambiguous (2 matches found) (use the ID, which \"node ls\" shows)"));
+        }
+
+        @Test
+        void aSharedNameMeansTheNodeThatIsNotDown() {
+            Node.Builder lost = manager.givenNode("aa1", "twin").toBuilder();
+            lost.getStatusBuilder().setState(NodeStatus.State.DOWN);
+            manager.store.write(tx -> tx.update(lost.build()));
+            manager.givenNode("ab2", "twin");
+
+            assertThat(nodes.get("twin").getId()).isEqualTo("ab2");
+            assertRefused("AMBIGUOUS", "2 matches", () -> nodes.remove("twin", true));
         }
 
         private final Node self = manager.givenNode(Manager.NODE_ID, "alpha");

@@ -13,7 +13,7 @@ public record Wiping(Control control, SshLogin login) {
     /** @param nodes by host name or ID */
     public Outcome of(List<String> nodes) throws InterruptedException {
         return new AtOnce(login).each(nodes, this::address, (host, name) -> {
-            Node node = control.nodes().get(name);
+            Node node = control.nodes().getForRemoval(name);
             host.run("wipe", node.getId());
             control.nodes().remove(node.getId(), true);
             return Outcome.text(name);
@@ -22,7 +22,7 @@ public record Wiping(Control control, SshLogin login) {
 
     /** @throws SkepException {@code NODE_IS_MANAGER}; {@code NOT_CREATED} for one that somebody else made a node */
     private SshAddress address(String name) {
-        Node node = control.nodes().get(name);
+        Node node = control.nodes().getForRemoval(name);
         if (node.getRole() == NodeRole.NODE_ROLE_MANAGER) {
             throw SkepException.state(
                     "NODE_IS_MANAGER", "node " + name + " is a manager and cannot be removed", "demote it first");
