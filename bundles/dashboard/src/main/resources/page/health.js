@@ -19,7 +19,9 @@ export function troubles({ swarm, nodes, services }) {
   const found = [];
   if (swarm.problem) found.push({ key: 'swarm', what: 'The state below may be old', why: [swarm.problem] });
   if (swarm.warning) found.push({ key: 'warning', what: 'This manager', why: [swarm.warning] });
-  for (const manager of (swarm.managers ?? []).filter(manager => !manager.reachable)) {
+  // A manager whose node is down is one problem, reported below.
+  const down = new Set(nodes.filter(node => node.state !== 'ready').map(node => node.id));
+  for (const manager of (swarm.managers ?? []).filter(manager => !manager.reachable && !down.has(manager.id))) {
     found.push({ key: `m${manager.id}`, node: manager, what: 'cannot be reached by the other managers', why: [] });
   }
   for (const node of nodes) {
@@ -38,8 +40,8 @@ export function troubles({ swarm, nodes, services }) {
 /** How far a service is. */
 export function standing({ done, total, job, update }) {
   if (!total) return 'has no tasks';
-  const how = job ? 'completed' : update ? 'are updated' : done === 1 && total === 1 ? 'runs' : 'run';
-  return `${done} of ${count(total, 'task')} ${how}`;
+  const how = job ? 'completed' : update ? 'updated' : 'running';
+  return `has ${done} of ${count(total, 'task')} ${how}`;
 }
 
 /** Why a service is not as it should be: the same reasons as "service explain", each said once. */

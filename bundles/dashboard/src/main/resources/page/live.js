@@ -95,7 +95,7 @@ function index({ me, swarm, nodes, services, tasks, networks, events }) {
     ...task,
     node: node.get(task.node),
     service: service.get(task.service),
-    name: `${task.of}.${task.slot || node.get(task.node)?.name || task.node}`,
+    name: `${task.of}.${task.slot || node.get(task.node)?.name || task.node || 0}`,
   }));
   // The newest of a place first.
   all.tasks.sort((a, b) => order(a.name, b.name) || b.created - a.created);

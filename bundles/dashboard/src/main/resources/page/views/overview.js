@@ -5,12 +5,15 @@ import { bytes, count } from '../words.js';
 
 const MOST = 8;
 
+/** The header and the nodes count in the same way, so that their numbers add up. */
+const running = tasks =>
+  count(tasks.filter(task => task.state === 'running' && task.wanted && task.node?.state === 'ready').length, 'running task');
+
 export function overview(live) {
   const { swarm, nodes, services, tasks } = live;
   const wrong = troubles(live);
   const [decides, council] = managers(swarm);
   const moving = services.filter(service => service.phase === 'moving');
-  const running = tasks.filter(task => task.state === 'running' && task.wanted && task.node?.state === 'ready').length;
   const homeless = current(tasks).filter(task => !task.node);
   const verdict = !decides
     ? ['bad', 'The swarm cannot decide']
@@ -21,7 +24,7 @@ export function overview(live) {
       h('h1', null, verdict[1]),
       h('p', null, council),
       h('p', { class: 'quiet sums' },
-        `${count(running, 'task')} of ${count(services.length, 'service')} on ${count(nodes.length, 'node')}`)),
+        `${running(tasks)} of ${count(services.length, 'service')} on ${count(nodes.length, 'node')}`)),
     wrong.length > 0 && h('section', { key: 'wrong', 'aria-labelledby': 'wrong' },
       h('h2', { id: 'wrong' }, 'Wrong now'),
       h('ul', { class: 'troubles' }, wrong.slice(0, MOST).map(trouble)),
@@ -41,14 +44,15 @@ export function overview(live) {
           h('header', null, h('h3', null, 'No node yet'), state(homeless.some(task => task.stuck) ? 'bad' : 'moving', count(homeless.length, 'task'))),
           blocks(homeless, 'Tasks without a node')))),
     h('p', { key: 'legend', class: 'legend quiet' }, 'Each block is a task: ',
-      [['good', 'runs'], ['moving', 'on its way'], ['bad', 'failed or stuck']].map(([kind, word]) => h('span', null, h('i', { class: `block ${kind}` }), word))),
+      [['good', 'running'], ['moving', 'starting or stopping'], ['bad', 'failed or stuck'], ['idle', 'completed']].map(([kind, word]) => h('span', null, h('i', { class: `block ${kind}` }), word)),
+      h('span', null, h('i', { class: 'block good odd' }), 'the shade alternates between services')),
   ];
 }
 
 function trouble({ key, node, service, what, why, since }) {
   return h('li', { key }, shape('bad'),
     h('div', null,
-      h('p', null, node && ['Node ', h('strong', null, nodeLink(node)), ' '], service && [h('strong', null, serviceLink({ name: service })), ' '], what, since && [', ', when(since)]),
+      h('p', null, node && ['Node ', h('strong', null, nodeLink(node)), ' '], service && [h('strong', null, serviceLink({ name: service })), ' '], what, since > 0 && [' (detected ', when(since), ')']),
       why.slice(0, 3).map(line => h('p', { class: 'why' }, sentence(line))),
       why.length > 3 && h('p', { class: 'why' }, `and ${count(why.length - 3, 'more reason')}`)));
 }
@@ -62,5 +66,5 @@ function panel(node) {
       node.manager && h('span', { class: 'role' }, node.manager === 'leader' ? 'Leader' : 'Manager'),
       kind !== 'good' && state(kind, word)),
     blocks(here, `Tasks on ${node.name}`),
-    h('footer', null, `${count(here.length, 'task')} · ${count(node.cpus, 'CPU')} · ${bytes(node.memory)}`));
+    h('footer', null, `${running(here)} · ${count(node.cpus, 'CPU')} · ${bytes(node.memory)}`));
 }

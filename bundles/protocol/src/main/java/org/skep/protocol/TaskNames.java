@@ -17,8 +17,9 @@ public final class TaskNames {
         return given.isEmpty() ? of(task) + "." + task.getId() : given;
     }
 
-    /** The slot, or the ID of the node. */
+    /** The slot, or the ID of the node. The first task of a replicated job has slot 0, and no node while it is pending. */
     public static String place(Task task) {
-        return task.getSlot() == 0 ? task.getNodeId() : Long.toString(task.getSlot());
+        boolean pendingJob = task.hasJobIteration() && task.getNodeId().isEmpty();
+        return task.getSlot() == 0 && !pendingJob ? task.getNodeId() : Long.toString(task.getSlot());
     }
 }

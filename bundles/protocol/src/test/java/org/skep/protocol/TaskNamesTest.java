@@ -39,4 +39,15 @@ class TaskNamesTest {
 
         assertThat(TaskNames.full(named)).isEqualTo("given");
     }
+
+    @Test
+    void aPendingTaskOfAJobIsCalledByItsSlot() {
+        Task pending = REPLICA.toBuilder()
+                .clearSlot()
+                .clearNodeId()
+                .setJobIteration(Version.getDefaultInstance())
+                .build();
+
+        assertThat(TaskNames.of(pending)).isEqualTo("web.0");
+    }
 }

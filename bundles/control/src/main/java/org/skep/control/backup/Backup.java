@@ -29,13 +29,20 @@ public record Backup(Instant madeAt, String madeBy, String version, View objects
 
     /** What is in it, such as {@code 2 nodes, 3 services, 1 secret}. */
     public String summary() {
+        // Each later version of a secret or config is stored as an object of its own.
+        int secrets = (int) objects.secrets().all().stream()
+                .filter(secret -> secret.getContentVersion().getFirst().isEmpty() && !secret.getInternal())
+                .count();
+        int configs = (int) objects.configs().all().stream()
+                .filter(config -> config.getContentVersion().getFirst().isEmpty())
+                .count();
         return Stream.of(
                         Map.entry("node", objects.nodes().size()),
                         Map.entry("service", objects.services().size()),
                         Map.entry("network", objects.networks().size()),
                         Map.entry("volume", objects.volumes().size()),
-                        Map.entry("secret", objects.secrets().size()),
-                        Map.entry("config", objects.configs().size()))
+                        Map.entry("secret", secrets),
+                        Map.entry("config", configs))
                 .filter(count -> count.getValue() > 0)
                 .map(count -> count.getValue() + " " + count.getKey() + (count.getValue() == 1 ? "" : "s"))
                 .collect(Collectors.joining(", "));

@@ -59,6 +59,20 @@ class BackupFileTest {
     }
 
     @Test
+    void theSummaryDoesNotCountVersions() {
+        Secret.Builder later = Secret.newBuilder().setId("s.2");
+        later.getContentVersionBuilder().setNumber(2).setFirst("s");
+        List<ObjectChange> objects = List.of(
+                ObjectChange.newBuilder()
+                        .setSecret(Secret.newBuilder().setId("s"))
+                        .build(),
+                ObjectChange.newBuilder().setSecret(later).build());
+
+        assertThat(Backup.of(Instant.EPOCH, "host1", "0.1.0", objects).summary())
+                .isEqualTo("1 secret");
+    }
+
+    @Test
     void whatIsNotWholeIsRefused() {
         byte[] damaged = FILE.clone();
         damaged[60] ^= 1;

@@ -18,7 +18,7 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 
-/** Tasks as {@code service ps} and {@code node ps} list them: by slot, the newest of each first, history indented. */
+/** Tasks as {@code service ps} and {@code node ps} list them: by slot, the current task of each first, history indented. */
 public final class TaskTable {
 
     private static final int ERROR_WIDTH = 30;
@@ -30,6 +30,11 @@ public final class TaskTable {
                     task -> Times.instant(task.getMeta().getCreatedAt()))
             .thenComparing(Task::getId)
             .reversed();
+
+    /** After a start-first rollback, the task that runs is older than the task that failed. */
+    private static final Comparator<Task> CURRENT_FIRST = Comparator.<Task, Boolean>comparing(
+                    task -> task.getDesiredState().getNumber() >= TaskState.SHUTDOWN_VALUE)
+            .thenComparing(NEWEST_FIRST);
 
     private final Instant now;
     private final Map<String, String> hostnames;
@@ -89,7 +94,7 @@ public final class TaskTable {
         List<Row> rows = new ArrayList<>();
         Map<String, List<Task>> slots = tasks.stream().collect(Collectors.groupingBy(this::name));
         slots.keySet().stream().sorted(new NaturalOrder()).forEach(name -> {
-            List<Task> slot = slots.get(name).stream().sorted(NEWEST_FIRST).toList();
+            List<Task> slot = slots.get(name).stream().sorted(CURRENT_FIRST).toList();
             for (int i = 0; i < slot.size(); i++) {
                 rows.add(new Row(slot.get(i), name, i > 0));
             }

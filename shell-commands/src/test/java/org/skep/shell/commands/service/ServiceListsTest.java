@@ -129,6 +129,13 @@ class ServiceListsTest {
     }
 
     @Test
+    void theRunningTaskHeadsItsSlotAfterARollback() {
+        control.tasks.add(Fakes.task(web, 2, 3, TaskState.FAILED));
+
+        assertThat(tasks("web", "-q", "-f", "name=web.2")).isEqualTo("task2x2aaaaa\ntask2x3aaaaa\ntask2x1aaaaa");
+    }
+
+    @Test
     void warnOfPortsThatOtherProgramsHave() {
         PortConfig port = PortConfig.newBuilder().setPublishedPort(8080).build();
         control.services.replaceAll(service -> service.toBuilder()
