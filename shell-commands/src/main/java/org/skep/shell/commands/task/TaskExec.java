@@ -2,10 +2,12 @@ package org.skep.shell.commands.task;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Outcome;
@@ -15,6 +17,9 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Service;
+import org.skep.protocol.TaskNames;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.shell.commands.completion.RunningTasks;
 import org.skep.shell.commands.value.EnvFile;
@@ -70,7 +75,7 @@ public final class TaskExec implements ShellCommand {
     @Parameters(
             index = "0",
             paramLabel = "TASK",
-            description = "Task by ID, or by name: SERVICE.SLOT is the one that runs there",
+            description = "Task by ID or name, SERVICE.SLOT, or a SERVICE that has one running task",
             completionCandidates = RunningTasks.class)
     private String task;
 
@@ -87,7 +92,7 @@ public final class TaskExec implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         ExecStart.Builder start = ExecStart.newBuilder()
-                .setTaskId(task)
+                .setTaskId(target())
                 .addAllCommand(command)
                 .addAllEnv(environment(session))
                 .setUser(user)
@@ -95,6 +100,39 @@ public final class TaskExec implements ShellCommand {
                 .setInput(interactive)
                 .setTerminal(tty);
         return new TaskCommand(control, session).run(start);
+    }
+
+    /** The task reference, or the slot of the only running task if the reference is the name of a service. */
+    private String target() {
+        Optional<Service> service = control.services().list().stream()
+                .filter(candidate ->
+                        candidate.getSpec().getAnnotations().getName().equals(task))
+                .findFirst();
+        if (service.isEmpty()) {
+            return task;
+        }
+        // A starting task may already have a container, whose health check has not passed yet.
+        List<String> slots = control.tasks().ofService(service.get().getId()).stream()
+                .filter(candidate -> candidate.getDesiredState().getNumber() < TaskState.SHUTDOWN_VALUE)
+                .filter(candidate -> candidate.getStatus().getState() == TaskState.RUNNING
+                        || candidate.getStatus().getState() == TaskState.STARTING)
+                .map(TaskNames::of)
+                .distinct()
+                .sorted()
+                .toList();
+        if (slots.isEmpty()) {
+            throw SkepException.state(
+                    "TASK_NOT_RUNNING",
+                    "service " + task + " has no running task",
+                    "\"service ps " + task + "\" shows its tasks");
+        }
+        if (slots.size() > 1) {
+            throw SkepException.user(
+                    "AMBIGUOUS",
+                    "service " + task + " has " + slots.size() + " running tasks",
+                    "name one of them, such as " + slots.get(0));
+        }
+        return slots.get(0);
     }
 
     private List<String> environment(Session session) {

@@ -15,6 +15,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Role;
+import org.skep.protocol.Service;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.WindowSize;
@@ -47,6 +51,21 @@ class TaskExecTest {
                         .addAllCommand(Arrays.asList("ls", "-l", "--", "-i"))
                         .build());
         assertThat(reach.users.get(0).getUser()).isEqualTo("ada");
+    }
+
+    @Test
+    void aServiceNameMeansItsOnlyRunningTask() {
+        Service db = Fakes.service("db", 1);
+        control.services.add(db);
+        control.tasks.add(Fakes.task(db, 1, 1, TaskState.FAILED));
+        assertThatThrownBy(() -> run("db", "id")).hasMessage("service db has no running task");
+
+        control.tasks.add(Fakes.task(db, 2, 1, TaskState.RUNNING));
+        run("db", "id");
+        assertThat(reach.started).extracting(ExecStart::getTaskId).containsExactly("db.2");
+
+        control.tasks.add(Fakes.task(db, 3, 1, TaskState.RUNNING));
+        assertThatThrownBy(() -> run("db", "id")).hasMessage("service db has 2 running tasks");
     }
 
     @Test
