@@ -309,6 +309,22 @@
               </arguments>
             </configuration>
           </execution>
+          <execution>
+            <id>deb-doc</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>${project.basedir}/src/main/deb/write-docs</argument>
+                <argument>${project.build.directory}/deb-doc</argument>
+                <argument>${project.basedir}/../LICENSE</argument>
+                <argument>${project.version}</argument>
+              </arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -389,7 +405,7 @@
                   <src>src/main/dist/etc/skepd.service</src>
                   <mapper>
                     <type>perm</type>
-                    <prefix>/lib/systemd/system</prefix>
+                    <prefix>/usr/lib/systemd/system</prefix>
                   </mapper>
                 </data>
                 <data>
@@ -435,10 +451,20 @@
                   <linkTarget>/opt/skep/share/man/man8/skepd.8</linkTarget>
                 </data>
                 <data>
-                  <type>link</type>
-                  <symlink>true</symlink>
-                  <linkName>/usr/share/doc/skep/copyright</linkName>
-                  <linkTarget>/opt/skep/LICENSE</linkTarget>
+                  <type>file</type>
+                  <src>${project.build.directory}/deb-doc/copyright</src>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/share/doc/skep</prefix>
+                  </mapper>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.build.directory}/deb-doc/changelog.gz</src>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/share/doc/skep</prefix>
+                  </mapper>
                 </data>
               </dataSet>
             </configuration>

@@ -47,6 +47,9 @@ class CreatedNodeIT {
             dpkg --force-depends,unsafe-io --no-triggers -i $1/distribution/target/skep_*_all.deb </dev/null
             test ! -e /opt/skep/lib/old.jar
             skepd --version
+            dpkg -L skep | grep -qx /usr/lib/systemd/system/skepd.service
+            dpkg -L skep | grep -qx /usr/share/doc/skep/changelog.gz
+            test ! -L /usr/share/doc/skep/copyright
             """;
 
     @RegisterExtension

@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Limits of memory, processor time and processes through the kernel's control groups, version 2. Where they cannot be used a task
  * that asks for a limit is refused: a limit that does not hold is worse than none.
+ *
+ * <p>The groups are below the root, not below skepd's systemd unit. Tasks outlive skepd, and the kernel allows no process in a
+ * group that has controllers enabled for its children, so systemd before version 254 could not start skepd in its unit again.
  */
 final class Cgroups {
 

@@ -67,7 +67,7 @@ apt() {
 # An adapted unit may start Skep from elsewhere, or on another state directory than is looked at here
 check_unit() {
     unit=/etc/systemd/system/skepd.service
-    starts=$(cat /lib/systemd/system/skepd.service "$unit" "$unit".d/*.conf 2>/dev/null |
+    starts=$(cat /lib/systemd/system/skepd.service /usr/lib/systemd/system/skepd.service "$unit" "$unit".d/*.conf 2>/dev/null |
         sed -n 's/^ *ExecStart *= *//p' | tail -n 1)
     [ "${starts:-$home/bin/skepd}" = "$home/bin/skepd" ] ||
         fail "its skepd.service starts '$starts': have it start plain $home/bin/skepd, with settings in $home/etc/skep.conf"
@@ -96,7 +96,8 @@ stop() {
 
 start() {
     if [ -d /run/systemd/system ]; then
-        [ -e /lib/systemd/system/skepd.service ] || [ -e /etc/systemd/system/skepd.service ] ||
+        [ -e /lib/systemd/system/skepd.service ] || [ -e /usr/lib/systemd/system/skepd.service ] ||
+            [ -e /etc/systemd/system/skepd.service ] ||
             cp "$home/share/skepd.service" /etc/systemd/system/
         systemctl daemon-reload
         systemctl enable -q --now skepd
