@@ -114,7 +114,7 @@ public final class DockerApi implements HttpHandler {
 
     @Override
     public void handle(Exchange exchange) throws IOException {
-        Headed headed = new Headed(exchange, headers, () -> {});
+        Headed headed = new Headed(exchange, headers);
         try {
             headed.principal().<Void, IOException>run(() -> {
                 answer(headed);

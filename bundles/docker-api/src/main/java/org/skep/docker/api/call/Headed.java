@@ -17,15 +17,12 @@ public final class Headed implements Exchange {
 
     private final Exchange exchange;
     private final Map<String, String> always;
-    private final Runnable first;
 
     private boolean begun;
 
-    /** @param first runs before the answer begins */
-    public Headed(Exchange exchange, Map<String, String> always, Runnable first) {
+    public Headed(Exchange exchange, Map<String, String> always) {
         this.exchange = exchange;
         this.always = always;
-        this.first = first;
     }
 
     public Principal principal() {
@@ -38,7 +35,6 @@ public final class Headed implements Exchange {
     }
 
     private Map<String, String> begin(Map<String, String> headers) {
-        first.run();
         begun = true;
         Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         all.putAll(headers);

@@ -83,7 +83,7 @@ public final class NodeEngine implements EngineCalls {
 
     @Override
     public void handle(Exchange exchange, String version, String path) throws IOException {
-        Call call = new Call(new Headed(exchange, Map.of(), () -> {}), Target.of("/v" + version + path), List.of());
+        Call call = new Call(new Headed(exchange, Map.of()), Target.of("/v" + version + path), List.of());
         EngineRequest request = EngineRequest.of(call);
         if (tasks.answerExec(call) || onlyInTasks(call, request)) {
             return;

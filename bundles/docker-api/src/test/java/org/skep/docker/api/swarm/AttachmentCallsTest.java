@@ -67,7 +67,7 @@ class AttachmentCallsTest {
 
     private int post(String path, String body) throws Exception {
         Asked asked = new Asked(Role.OPERATOR, "POST", path, body);
-        routes.answer(new Headed(asked, Map.of(), () -> {}), Target.of(path));
+        routes.answer(new Headed(asked, Map.of()), Target.of(path));
         return asked.status;
     }
 

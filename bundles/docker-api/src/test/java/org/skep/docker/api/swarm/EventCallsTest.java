@@ -45,7 +45,7 @@ class EventCallsTest {
                             new OwnEngine(() -> refusing),
                             attendance)
                     .offer(routes);
-            routes.answer(new Headed(asked, Map.of(), () -> {}), Target.of("/events"));
+            routes.answer(new Headed(asked, Map.of()), Target.of("/events"));
         }
         return asked.text();
     }

@@ -101,7 +101,7 @@ class NetworkCallsTest {
 
     private String inspect(String query) throws Exception {
         Asked asked = new Asked(Role.VIEWER, "GET", "/networks/front" + query, "");
-        routes.answer(new Headed(asked, Map.of(), () -> {}), Target.of("/networks/front"));
+        routes.answer(new Headed(asked, Map.of()), Target.of("/networks/front"));
         return asked.text();
     }
 

@@ -41,7 +41,7 @@ class RegistryLoginTest {
 
         new RegistryLogin(Partly.a(Control.class, Map.of("registries", args -> registries)))
                 .apply(
-                        new Call(new Headed(asked, Map.of(), () -> {}), Target.of("/services/create"), List.of()),
+                        new Call(new Headed(asked, Map.of()), Target.of("/services/create"), List.of()),
                         spec.build());
 
         assertThat(logins).hasSize(kept);

@@ -55,7 +55,7 @@ class SwarmCallsTest {
 
     private void post(String path, String body) throws Exception {
         Asked asked = new Asked(Role.ADMIN, "POST", path, body);
-        routes.answer(new Headed(asked, Map.of(), () -> {}), Target.of(asked.path()));
+        routes.answer(new Headed(asked, Map.of()), Target.of(asked.path()));
         assertThat(asked.status).isEqualTo(200);
     }
 

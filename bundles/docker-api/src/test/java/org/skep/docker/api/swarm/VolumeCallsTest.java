@@ -78,7 +78,7 @@ class VolumeCallsTest {
 
     private String call(String method, String target) throws Exception {
         Asked asked = new Asked(Role.OPERATOR, method, target, method.equals("POST") ? "{\"Name\":\"new\"}" : "");
-        assertThat(routes.answer(new Headed(asked, Map.of(), () -> {}), Target.of(asked.path())))
+        assertThat(routes.answer(new Headed(asked, Map.of()), Target.of(asked.path())))
                 .isTrue();
         return asked.text();
     }

@@ -71,7 +71,7 @@ class WorkerNetworksTest {
 
     private String get(String path) throws Exception {
         Asked asked = new Asked(Role.VIEWER, "GET", path, "");
-        routes.answer(new Headed(asked, Map.of(), () -> {}), Target.of(asked.path()));
+        routes.answer(new Headed(asked, Map.of()), Target.of(asked.path()));
         return asked.text();
     }
 
