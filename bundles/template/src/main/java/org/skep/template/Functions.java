@@ -25,7 +25,7 @@ final class Functions {
         ALL.put("and", a -> arg(a, 0));
         ALL.put("or", a -> arg(a, 0));
         ALL.put("not", a -> !Values.truth(arg(a, 0)));
-        ALL.put("eq", a -> a.subList(1, a.size()).stream().anyMatch(other -> compare(arg(a, 0), other) == 0));
+        ALL.put("eq", Functions::equalsAny);
         ALL.put("ne", a -> compare(arg(a, 0), arg(a, 1)) != 0);
         ALL.put("lt", a -> holds(a, c -> c < 0));
         ALL.put("le", a -> holds(a, c -> c <= 0));
@@ -88,6 +88,11 @@ final class Functions {
         throw TemplateLexer.wrong("'" + text(arguments, index) + "' is not a number");
     }
 
+    private static boolean equalsAny(List<Object> arguments) {
+        Object first = arg(arguments, 0);
+        return arguments.stream().skip(1).anyMatch(other -> compare(first, other) == 0);
+    }
+
     private static boolean holds(List<Object> arguments, IntPredicate order) {
         return order.test(compare(arg(arguments, 0), arg(arguments, 1)));
     }
@@ -124,9 +129,11 @@ final class Functions {
             } else if (value instanceof Map<?, ?> map) {
                 value = map.get(Values.text(key));
             } else if (value instanceof String text && key instanceof Number number) {
-                value = (long) slice(List.of(text, number, number.longValue() + 1))
-                        .toString()
-                        .charAt(0);
+                long i = number.longValue();
+                if (i < 0 || i >= text.length()) {
+                    throw TemplateLexer.wrong("'index' reaches beyond the end");
+                }
+                value = (long) text.charAt((int) i);
             } else if (value != null) {
                 throw TemplateLexer.wrong("'index' needs a list or a map");
             }

@@ -37,6 +37,7 @@ final class Printf {
         StringBuilder text = new StringBuilder();
         while (matcher.find()) {
             matcher.appendReplacement(text, Matcher.quoteReplacement(piece(matcher)));
+            Effort.require(text.length());
         }
         matcher.appendTail(text);
         if (!reordered && next < arguments.size()) {
@@ -111,6 +112,7 @@ final class Printf {
                 return print(bytes.decoded());
             }
             if (value instanceof Collection<?> list && verb != 'T') {
+                Effort.require((long) list.size() * Math.max(width, precision));
                 return list.stream().map(this::print).collect(Collectors.joining(" ", "[", "]"));
             }
             if (value instanceof Heading) {
@@ -123,7 +125,7 @@ final class Printf {
                 case 'T' -> text(value instanceof Map<?, ?> ? "map" : type(value));
                 case 'q' ->
                     value instanceof Long character
-                            ? text("'" + Character.toString(character.intValue()) + "'")
+                            ? text("'" + codePoint(character) + "'")
                             : text(quoted(Values.text(value)));
                 case 'x', 'X' -> value instanceof Number ? number(value) : text(hex(Values.text(value)));
                 case 'd', 'o', 'b', 'c', 'U', 'e', 'E', 'f', 'F', 'g', 'G' -> number(value);
@@ -153,7 +155,7 @@ final class Printf {
                                     Locale.ROOT,
                                     "%." + (precision < 0 ? 6 : precision) + "e",
                                     Math.abs(number.doubleValue()));
-                        case 'c' -> whole ? Character.toString(number.intValue()) : refuse(value);
+                        case 'c' -> whole ? codePoint(number.longValue()) : refuse(value);
                         case 'U' -> whole ? String.format("U+%04X", number.longValue()) : refuse(value);
                         default -> whole ? whole(number.longValue()) : refuse(value);
                     };
@@ -161,6 +163,11 @@ final class Printf {
             String sign = negative ? "-" : has('+') ? "+" : has(' ') ? " " : "";
             String shown = digits.startsWith("-") ? digits.substring(1) : digits;
             return pad(sign, Character.isUpperCase(verb) ? shown.toUpperCase(Locale.ROOT) : shown, has('0'));
+        }
+
+        /** Go prints the replacement character for a number that is no code point. */
+        private static String codePoint(long number) {
+            return Character.toString(number >= 0 && number <= Character.MAX_CODE_POINT ? (int) number : 0xFFFD);
         }
 
         private String whole(long number) {

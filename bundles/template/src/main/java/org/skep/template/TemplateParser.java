@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
@@ -13,9 +14,13 @@ final class TemplateParser {
 
     private static final Pattern NUMBER = Pattern.compile("[-+]?\\d+(\\.\\d+)?");
 
+    /** Limits the recursion of parsing and rendering: for blocks, and for the pipes and parentheses of one action. */
+    private static final int MAX_DEPTH = 100;
+
     private final List<TemplateLexer.Piece> pieces;
     private final Map<String, UnaryOperator<String>> more;
     private int at;
+    private int depth;
     private Tokens tokens = Tokens.NONE;
 
     private TemplateParser(List<TemplateLexer.Piece> pieces, Map<String, UnaryOperator<String>> more) {
@@ -34,6 +39,7 @@ final class TemplateParser {
     /** Everything up to {@code else}, {@code end} or the end; the one that ended it is the current piece. */
     private Node block() {
         List<Node> nodes = new ArrayList<>();
+        long tokenCount = 0;
         while (at < pieces.size()) {
             TemplateLexer.Piece piece = pieces.get(at);
             if (piece.action() == null) {
@@ -42,14 +48,37 @@ final class TemplateParser {
                 at++;
                 continue;
             }
+            checkDepth(piece.action());
             tokens = new Tokens(piece.action());
             if (tokens.peek().equals("end") || tokens.peek().equals("else")) {
                 break;
             }
             at++;
+            tokenCount += piece.action().size();
             nodes.add(action());
         }
-        return (scope, out) -> nodes.forEach(node -> node.render(scope, out));
+        // Actions that write nothing also take time in a loop.
+        long cost = tokenCount;
+        return (scope, out) -> {
+            scope.effort().spend(cost);
+            nodes.forEach(node -> node.render(scope, out));
+        };
+    }
+
+    private Node nested(Supplier<Node> parser) {
+        depth++;
+        if (depth > MAX_DEPTH) {
+            throw TemplateLexer.wrong("blocks are nested more than " + MAX_DEPTH + " deep");
+        }
+        Node node = parser.get();
+        depth--;
+        return node;
+    }
+
+    private static void checkDepth(List<String> action) {
+        if (action.stream().filter(token -> token.equals("(") || token.equals("|")).count() > MAX_DEPTH) {
+            throw TemplateLexer.wrong("an action has more than " + MAX_DEPTH + " pipes and parentheses");
+        }
     }
 
     private void requireEnd() {
@@ -61,11 +90,11 @@ final class TemplateParser {
     private Node action() {
         switch (tokens.peek()) {
             case "if", "with" -> {
-                return conditional();
+                return nested(this::conditional);
             }
             case "range" -> {
                 tokens.take();
-                return range();
+                return nested(this::range);
             }
             case "define", "template", "block", "break", "continue" ->
                 throw TemplateLexer.wrong("'" + tokens.peek() + "' is not supported");
@@ -123,7 +152,7 @@ final class TemplateParser {
         }
         at++;
         if (tokens.peek().equals("if") || tokens.peek().equals("with")) {
-            return conditional();
+            return nested(this::conditional);
         }
         tokens.finish();
         Node node = block();
@@ -290,13 +319,20 @@ final class TemplateParser {
 
     /** {@code .B.C} glued to a term. */
     private Expression fields(Expression start) {
-        Expression value = start;
+        List<String> names = new ArrayList<>();
         while (tokens.atField()) {
-            String field = tokens.take().substring(1);
-            Expression owner = value;
-            value = scope -> scope.field(owner.value(scope), field);
+            names.add(tokens.take().substring(1));
         }
-        return value;
+        if (names.isEmpty()) {
+            return start;
+        }
+        return scope -> {
+            Object value = start.value(scope);
+            for (String name : names) {
+                value = scope.field(value, name);
+            }
+            return value;
+        };
     }
 
     private static boolean isConstant(String token) {

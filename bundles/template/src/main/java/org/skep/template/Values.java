@@ -1,12 +1,18 @@
 package org.skep.template;
 
+import java.util.AbstractMap;
+import java.util.AbstractSet;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.skep.api.SkepException;
 
 /** How Go sees the values of a template. */
 final class Values {
@@ -80,9 +86,7 @@ final class Values {
             }
         } else if (value instanceof Long number) {
             Effort.require(number);
-            for (long i = 0; i < number; i++) {
-                entries.put(i, i);
-            }
+            return new Counter((int) Math.max(0, number));
         } else if (Absent.orNothing(value) != null) {
             throw TemplateLexer.wrong("'range' needs a list or a map");
         }
@@ -101,10 +105,21 @@ final class Values {
 
     static Object number(String token) {
         try {
-            return token.contains(".") ? (Object) Double.valueOf(token) : Long.valueOf(token);
+            if (!token.contains(".")) {
+                return Long.valueOf(token);
+            }
         } catch (NumberFormatException e) {
-            throw TemplateLexer.wrong("the number " + token + " is too large");
+            throw tooLarge(token);
         }
+        double number = Double.parseDouble(token);
+        if (Double.isInfinite(number)) {
+            throw tooLarge(token);
+        }
+        return number;
+    }
+
+    private static SkepException tooLarge(String token) {
+        return TemplateLexer.wrong("the number " + token + " is too large");
     }
 
     static String unquote(String token) {
@@ -129,5 +144,32 @@ final class Values {
             }
         }
         return text.toString();
+    }
+
+    /** The entries of a range over a number. Millions of them would not fit into memory, so they are created one by one. */
+    private static final class Counter extends AbstractMap<Object, Object> {
+
+        private final int count;
+
+        Counter(int count) {
+            this.count = count;
+        }
+
+        @Override
+        public Set<Map.Entry<Object, Object>> entrySet() {
+            return new AbstractSet<>() {
+                @Override
+                public Iterator<Map.Entry<Object, Object>> iterator() {
+                    return LongStream.range(0, count)
+                            .mapToObj(i -> Map.<Object, Object>entry(i, i))
+                            .iterator();
+                }
+
+                @Override
+                public int size() {
+                    return count;
+                }
+            };
+        }
     }
 }

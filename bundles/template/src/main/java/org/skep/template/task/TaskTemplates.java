@@ -1,6 +1,7 @@
 package org.skep.template.task;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -21,6 +22,7 @@ import org.skep.template.Template;
 public final class TaskTemplates {
 
     private static final String MARK = "{{";
+    private static final Place SAMPLE_PLACE = new Place("host", "linux", "x86_64");
 
     private final Fields data;
 
@@ -63,14 +65,46 @@ public final class TaskTemplates {
      * @throws SkepException as {@link #expand}
      */
     public static ContainerSpec check(Annotations service, ContainerSpec spec) {
-        Task.Builder task = Task.newBuilder()
+        Task.Builder task = sampleTask(service);
+        task.getSpecBuilder().setContainer(spec);
+        return expand(task.build(), SAMPLE_PLACE);
+    }
+
+    /**
+     * Why one value is not a valid template for a service's tasks; empty if it is valid.
+     *
+     * @param service the service's name and labels
+     */
+    public static Optional<String> problem(Annotations service, String text) {
+        if (!text.contains(MARK)) {
+            return Optional.empty();
+        }
+        try {
+            expand(sampleTask(service).build(), SAMPLE_PLACE, text, Map.of());
+            return Optional.empty();
+        } catch (SkepException wrong) {
+            return Optional.of(wrong.line());
+        }
+    }
+
+    /** The template that expands to exactly this text. */
+    public static String escape(String text) {
+        return text.replace(MARK, "{{\"{{\"}}");
+    }
+
+    /** As {@link #escape}, for the value of a {@code NAME=VALUE} entry. */
+    public static String escapeVariable(String variable) {
+        int value = variable.indexOf('=') + 1;
+        return variable.substring(0, value) + escape(variable.substring(value));
+    }
+
+    private static Task.Builder sampleTask(Annotations service) {
+        return Task.newBuilder()
                 .setId("task")
                 .setServiceId("service")
                 .setServiceAnnotations(service)
                 .setNodeId("node")
                 .setSlot(1);
-        task.getSpecBuilder().setContainer(spec);
-        return expand(task.build(), new Place("host", "linux", "x86_64"));
     }
 
     /**
