@@ -87,7 +87,7 @@ sub request {
     delete @sent{qw(COLUMNS LINES SKEP_SCREEN SKEP_ANSWERS)};
     $sent{SKEP_SCREEN} = window() if $terminal;
     $sent{SKEP_ANSWERS} = 'typed' if $answers;
-    $sent{TZ} //= $1 if (readlink('/etc/localtime') // '') =~ m{/zoneinfo/(.+)};
+    $sent{SKEP_TZ} = $1 if (readlink('/etc/localtime') // '') =~ m{/zoneinfo/(.+)};
     pass(r => join "\0", scalar @line, @line, map { "$_=$sent{$_}" } keys %sent);
 }
 

@@ -15,7 +15,8 @@ record Environment(Map<String, String> variables) {
         Map<String, String> sent = new HashMap<>(variables);
         sent.keySet().removeAll(SIZE);
         sent.put("SKEP_PWD", System.getProperty("user.dir"));
-        sent.putIfAbsent("TZ", ZoneId.systemDefault().getId());
+        // Not as TZ, which would override the TZ of a project's .env file.
+        sent.put("SKEP_TZ", ZoneId.systemDefault().getId());
         return sent;
     }
 }

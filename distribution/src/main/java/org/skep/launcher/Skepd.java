@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.skep.api.node.NodeConfig;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** {@code skepd}: the node's daemon. */
 public final class Skepd {
@@ -24,10 +25,22 @@ public final class Skepd {
             err.println("skepd: " + e.getMessage());
             status = e.exitStatus();
         } catch (ParameterException e) {
-            err.println("skepd: " + e.getMessage().lines().findFirst().orElse("") + " (see 'skepd --help')");
+            err.println("skepd: " + usageError(e));
             status = 2;
         }
         System.exit(status);
+    }
+
+    /** Shows only the first unknown argument, and not its value: the rest may contain a join token. */
+    static String usageError(ParameterException e) {
+        String help = " (see 'skepd --help')";
+        if (!(e instanceof UnmatchedArgumentException unmatched) || unmatched.getUnmatched().isEmpty()) {
+            return e.getMessage().lines().findFirst().orElse("") + help;
+        }
+        String first = unmatched.getUnmatched().get(0).split("=", 2)[0].replaceFirst("SWMTKN-.*", "SWMTKN-...");
+        boolean joins = first.contains("join") || first.contains("token") || first.contains("SWMTKN");
+        return (first.startsWith("-") ? "Unknown option: '" : "Unmatched argument: '") + first + "'"
+                + (joins ? " (start skepd, then run 'skep swarm join --token TOKEN ADDRESS')" : help);
     }
 
     private static int run(String[] args, PrintStream out, PrintStream err) {

@@ -10,7 +10,7 @@ class EnvironmentTest {
     @Test
     void sendsWhatLinesMayTakeOver() {
         assertThat(new Environment(Map.of("GREETING", "hi", "COLUMNS", "80", "LINES", "24")).sent())
-                .containsOnlyKeys("GREETING", "SKEP_PWD", "TZ")
+                .containsOnlyKeys("GREETING", "SKEP_PWD", "SKEP_TZ")
                 .containsEntry("GREETING", "hi");
     }
 }

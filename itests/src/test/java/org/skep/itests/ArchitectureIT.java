@@ -21,7 +21,7 @@ class ArchitectureIT {
             Map.entry("org.skep.protocol", Set.of()),
             Map.entry("org.skep.api", Set.of()),
             Map.entry("org.skep.template", Set.of("protocol", "api")),
-            Map.entry("org.skep.compose", Set.of("protocol", "api")),
+            Map.entry("org.skep.compose", Set.of("protocol", "api", "template")),
             Map.entry("org.skep.http", Set.of("api")),
             Map.entry("org.skep.docker.json", Set.of("protocol", "api", "template")),
             Map.entry("org.skep.store", Set.of("protocol", "api")),

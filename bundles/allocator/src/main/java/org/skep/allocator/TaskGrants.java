@@ -9,11 +9,13 @@ import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
+import org.skep.protocol.placement.HostPortRanges;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.Timers;
@@ -98,6 +100,11 @@ final class TaskGrants implements Backlog.Step {
         Task.Builder granted = task.toBuilder().clearNetworks();
         if (task.hasEndpoint()) {
             granted.setEndpoint(endpoint(tx, task));
+            if (HostPortRanges.appliesTo(task)) {
+                List<PortConfig> ports =
+                        HostPortRanges.select(task, granted.getEndpoint().getPortsList(), tx.tasks().all());
+                granted.getEndpointBuilder().clearPorts().addAllPorts(ports);
+            }
         }
         try {
             if (granted.getEndpoint().getPortsList().stream().anyMatch(ServiceGrants::onEveryHost)) {

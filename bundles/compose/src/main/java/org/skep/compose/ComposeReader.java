@@ -14,15 +14,31 @@ import org.skep.compose.tree.Problems;
 public final class ComposeReader {
 
     private final Sources sources;
+    private final Dialect dialect;
 
+    /** A reader for stacks. */
     public ComposeReader(Sources sources) {
+        this(sources, Dialect.STACK);
+    }
+
+    public ComposeReader(Sources sources, Dialect dialect) {
         this.sources = sources;
+        this.dialect = dialect;
     }
 
     /** Whatever is wrong with the files is among the project's problems. */
     public Project read(ProjectRequest request) {
+        return load(request, true);
+    }
+
+    /** As {@link #read}, for commands that deploy nothing: a missing file of a secret, for example, is only a warning. */
+    public Project inspect(ProjectRequest request) {
+        return load(request, false);
+    }
+
+    private Project load(ProjectRequest request, boolean deploying) {
         Problems found = new Problems();
-        Project project = new ProjectLoader(sources, request, found).load();
+        Project project = new ProjectLoader(sources, request, dialect, found).load(deploying);
         return new Project(
                 project.name(),
                 project.services(),
@@ -41,7 +57,7 @@ public final class ComposeReader {
      */
     public Joined join(ProjectRequest request, boolean filled) {
         Problems found = new Problems();
-        Map<String, Object> tree = new ProjectLoader(sources, request, found).join(filled);
+        Map<String, Object> tree = new ProjectLoader(sources, request, dialect, found).join(filled);
         return new Joined(tree, problems(found));
     }
 

@@ -101,7 +101,8 @@ class ServiceTest {
                         "EMPTY=",
                         "F=22:22",
                         "G=null",
-                        "HOME=/root");
+                        "HOME=/root",
+                        "UNSET");
     }
 
     @Test

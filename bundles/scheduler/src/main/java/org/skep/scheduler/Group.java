@@ -2,6 +2,7 @@ package org.skep.scheduler;
 
 import com.google.protobuf.Message;
 import org.skep.protocol.Task;
+import org.skep.protocol.placement.HostPortRanges;
 
 /**
  * Tasks that any node suits as well or as badly: those of one version of a service, and those without a service that ask
@@ -16,7 +17,7 @@ record Group(SpecKey key, Message asked, String nodeId) {
 
     static Group of(Task task) {
         SpecKey key = SpecKey.of(task);
-        return key.id().equals(task.getId())
+        return key.id().equals(task.getId()) || HostPortRanges.appliesTo(task)
                 ? new Group(NO_SERVICE, asked(task), task.getNodeId())
                 : new Group(key, null, task.getNodeId());
     }

@@ -6,24 +6,39 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.skep.compose.tree.Node;
+import org.skep.compose.tree.Node.Fields;
 import org.skep.compose.tree.Node.Items;
+import org.skep.compose.tree.Node.Scalar;
 import org.skep.compose.tree.Node.Tag;
 
 /**
  * A list of mappings, most of which have a short form.
  *
- * @param identity of a canonical element: an element of a later file takes the place of the one with the same
+ * @param identity of a canonical element: a later element, of the same file or a later one, replaces an earlier one with the same identity
  */
 public record ListOf<T>(Form<T> element, Function<Node, Object> identity) implements Form<List<T>> {
+
+    /** An identity for mappings: the value of the first of these keys that an element has, or else its position. */
+    public static Function<Node, Object> byKey(String... keys) {
+        return node -> {
+            for (String key : keys) {
+                if (node instanceof Fields fields
+                        && fields.fields().containsKey(key)
+                        && fields.fields().get(key).value() instanceof Scalar value
+                        && value.present()) {
+                    return value.text();
+                }
+            }
+            return node.at();
+        };
+    }
 
     @Override
     public Node canonical(Node node) {
         return node instanceof Items items
-                ? new Items(
-                        items.at(),
-                        items.tag(),
-                        items.items().stream().map(element::canonical).toList())
+                ? new Items(items.at(), items.tag(), unique(items.items().stream().map(element::canonical)))
                 : node;
     }
 
@@ -32,10 +47,13 @@ public record ListOf<T>(Form<T> element, Function<Node, Object> identity) implem
         if (!(base instanceof Items before) || !(over instanceof Items after)) {
             return over;
         }
-        Map<Object, Node> joined = new LinkedHashMap<>();
-        before.items().forEach(item -> joined.put(identity.apply(item), item));
-        after.items().forEach(item -> joined.put(identity.apply(item), item));
-        return new Items(over.at(), Tag.NONE, List.copyOf(joined.values()));
+        return new Items(over.at(), Tag.NONE, unique(Stream.concat(before.items().stream(), after.items().stream())));
+    }
+
+    private List<Node> unique(Stream<Node> items) {
+        Map<Object, Node> unique = new LinkedHashMap<>();
+        items.forEach(item -> unique.put(identity.apply(item), item));
+        return List.copyOf(unique.values());
     }
 
     @Override

@@ -26,7 +26,7 @@ public record Named<T>(Form<T> element) implements Form<Map<String, T>> {
         } else if (node instanceof Items items && items.items().stream().allMatch(Scalar.class::isInstance)) {
             items.items()
                     .forEach(item ->
-                            fields.put(((Scalar) item).text(), new Field(item.at(), Scalar.missing(item.at()))));
+                            fields.put(((Scalar) item).text(), new Field(item.at(), element.canonical(Scalar.missing(item.at())))));
         } else {
             return node;
         }

@@ -29,6 +29,11 @@ public record Where(Where parent, String name, Position at, Problems problems) {
         return new Where(parent, name, element.at(), problems);
     }
 
+    /** The same value, with its problems collected separately. */
+    public Where reportingTo(Problems other) {
+        return new Where(parent, name, at, other);
+    }
+
     /** Such as {@code services.web.deploy}. */
     public String path() {
         String above = parent == null ? "" : parent.path();

@@ -74,6 +74,7 @@ public final class BuildKeys {
                     Key.idle("cache_to", BUILDKIT),
                     Key.idle("entitlements", BUILDKIT),
                     Key.idle("privileged", BUILDKIT),
+                    Key.idle("no_cache_filter", BUILDKIT),
                     Key.idle("platforms", "images are built for the node that builds them"),
                     Key.idle("isolation", "it is for Windows"),
                     Key.idle("ulimits", "steps have the engine's limits"),

@@ -1,10 +1,14 @@
 package org.skep.compose.key;
 
 import java.util.List;
+import org.skep.compose.form.Form;
 import org.skep.compose.form.Key;
-import org.skep.compose.form.Texts;
+import org.skep.compose.form.ListOf;
+import org.skep.compose.form.Rewritten;
 import org.skep.compose.form.Value;
 import org.skep.compose.form.Where;
+import org.skep.compose.tree.Node;
+import org.skep.compose.tree.Node.Scalar;
 import org.skep.compose.tree.Problems;
 import org.skep.protocol.FileTarget;
 import org.skep.protocol.Mount;
@@ -15,6 +19,8 @@ final class DataKeys {
 
     private static final String SHARED_MEMORY = "/dev/shm";
 
+    private static final Form<List<String>> TMPFS = Rewritten.oneOrMany(new ListOf<>(Value.TEXT, DataKeys::tmpfsTarget));
+
     static final List<Key<ServiceDraft>> ALL = List.of(
             Key.of(
                     "volumes",
@@ -23,18 +29,16 @@ final class DataKeys {
                     "`VOLUME:/PATH` or `./DIRECTORY:/PATH`, also with `:ro`. Directories are those of each host, and made where they are missing."),
             Key.checked(
                     "tmpfs",
-                    Texts.LIST,
+                    TMPFS,
                     DataKeys::memory,
                     "Paths that are memory, with `:size=64m,mode=1777,exec` if need be."),
             Key.of(
                     "shm_size",
                     Value.SIZE,
-                    (service, size) -> service.mount(memory(SHARED_MEMORY)
-                            .setTmpfsOptions(Mount.TmpfsOptions.newBuilder().setSizeBytes(size))
-                            .build()),
+                    DataKeys::sharedMemory,
                     "Size of `/dev/shm`."),
-            Key.of("secrets", FileKeys.FORM, DataKeys::secrets, "Secrets as files below `/run/secrets`."),
-            Key.of("configs", FileKeys.FORM, DataKeys::configs, "Configs as files, with the keys of `secrets`."),
+            Key.of("secrets", FileKeys.SECRETS, DataKeys::secrets, "Secrets as files below `/run/secrets`."),
+            Key.of("configs", FileKeys.CONFIGS, DataKeys::configs, "Configs as files, with the keys of `secrets`."),
             Key.refused(
                     "volumes_from", "services of a swarm have no containers to take volumes from: name the volumes"));
 
@@ -42,6 +46,19 @@ final class DataKeys {
 
     private static void mount(ServiceDraft service, List<MountDraft> mounts) {
         mounts.forEach(mount -> mount.build(service.project()).ifPresent(service::mount));
+    }
+
+    private static Object tmpfsTarget(Node entry) {
+        return entry instanceof Scalar scalar ? scalar.text().split(":", 2)[0] : entry.at();
+    }
+
+    /** A mount of the same path wins, as in the engine. */
+    private static void sharedMemory(ServiceDraft service, long size) {
+        if (service.container().getMountsList().stream().noneMatch(mount -> mount.getTarget().equals(SHARED_MEMORY))) {
+            service.mount(memory(SHARED_MEMORY)
+                    .setTmpfsOptions(Mount.TmpfsOptions.newBuilder().setSizeBytes(size))
+                    .build());
+        }
     }
 
     private static Mount.Builder memory(String target) {

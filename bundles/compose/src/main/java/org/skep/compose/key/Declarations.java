@@ -2,6 +2,7 @@ package org.skep.compose.key;
 
 import java.util.Optional;
 import org.skep.compose.Declared;
+import org.skep.compose.Dialect;
 import org.skep.compose.form.Contents;
 import org.skep.compose.form.Where;
 import org.skep.protocol.ConfigSpec;
@@ -15,17 +16,12 @@ interface Declarations {
     /** By which everything that belongs to a stack is known. */
     String LABEL = "com.docker.stack.namespace";
 
-    /** What a key becomes in the names of services and networks: those of a swarm have no dots. */
-    static String undotted(String key) {
-        return key.replace('.', '-');
-    }
-
-    /** What a service is called in the swarm. */
-    static String fullName(String project, String service) {
-        return project + "_" + undotted(service);
-    }
-
     String projectName();
+
+    Dialect dialect();
+
+    /** Whether the project is to be deployed. Otherwise, problems that only prevent a deployment are warnings. */
+    boolean deploying();
 
     Contents contents();
 

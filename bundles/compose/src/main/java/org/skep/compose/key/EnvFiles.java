@@ -6,15 +6,15 @@ import org.skep.compose.form.Form;
 import org.skep.compose.form.Key;
 import org.skep.compose.form.Keys;
 import org.skep.compose.form.ListOf;
+import org.skep.compose.form.Rewritten;
 import org.skep.compose.form.Section;
 import org.skep.compose.form.Value;
 import org.skep.compose.form.Where;
 import org.skep.compose.tree.Node;
-import org.skep.compose.tree.Node.Items;
 import org.skep.compose.tree.Node.Scalar;
 
 /** {@code env_file}: a path, a mapping, or a list of them. */
-record EnvFiles() implements Form<List<EnvFiles.Entry>> {
+final class EnvFiles {
 
     /** @param where the file is named */
     record Entry(String path, boolean required, boolean raw, Where where) {}
@@ -46,28 +46,14 @@ record EnvFiles() implements Form<List<EnvFiles.Entry>> {
                     Draft::new,
                     (file, where) -> Optional.of(new Entry(file.path, file.required, file.raw, where)),
                     node -> Section.mapping((Scalar) node, "path", ((Scalar) node).text())),
-            Node::at);
+            EnvFiles::identity);
 
-    static final EnvFiles FORM = new EnvFiles();
+    static final Form<List<Entry>> FORM = Rewritten.oneOrMany(LIST);
 
-    @Override
-    public Node canonical(Node node) {
-        Node list = node instanceof Items || !node.present() ? node : new Items(node.at(), node.tag(), List.of(node));
-        return LIST.canonical(list);
-    }
+    private EnvFiles() {}
 
-    @Override
-    public Node join(Node base, Node over) {
-        return LIST.join(base, over);
-    }
-
-    @Override
-    public Optional<Keys<?>> keys() {
-        return LIST.keys();
-    }
-
-    @Override
-    public Optional<List<Entry>> read(Node node, Where where) {
-        return LIST.read(node, where);
+    /** A file that is named twice is read once, at its first position in the list. */
+    private static Object identity(Node file) {
+        return List.of(file.at().origin().directory(), ListOf.byKey("path").apply(file));
     }
 }

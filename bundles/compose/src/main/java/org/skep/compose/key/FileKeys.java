@@ -11,7 +11,6 @@ import org.skep.compose.form.Section;
 import org.skep.compose.form.Value;
 import org.skep.compose.form.Where;
 import org.skep.compose.tree.Node;
-import org.skep.compose.tree.Node.Fields;
 import org.skep.compose.tree.Node.Scalar;
 import org.skep.protocol.FileTarget;
 import org.skep.protocol.value.ValueException;
@@ -46,26 +45,23 @@ final class FileKeys {
             Key.of("gid", ID, (entry, id) -> entry.file.setGid(id), "Group, `0` by default."),
             Key.of("mode", new FileMode(), (entry, mode) -> entry.file.setMode(mode), "`0444` by default."));
 
-    static final Form<List<Entry>> FORM = new ListOf<>(
-            new Section<>(
-                    KEYS,
-                    Draft::new,
-                    (entry, where) -> Optional.of(new Entry(entry.source, entry.file.build(), where)),
-                    node -> Section.mapping((Scalar) node, "source", ((Scalar) node).text())),
-            FileKeys::target);
+    static final Form<List<Entry>> SECRETS = form("/run/secrets/");
+    static final Form<List<Entry>> CONFIGS = form("/");
 
     private FileKeys() {}
 
-    private static Object target(Node entry) {
-        if (entry instanceof Fields fields) {
-            for (String key : List.of("target", "source")) {
-                if (fields.fields().containsKey(key)
-                        && fields.fields().get(key).value() instanceof Scalar name
-                        && name.present()) {
-                    return name.text();
-                }
-            }
-        }
-        return entry.at();
+    /** @param directory in which relative targets are */
+    private static Form<List<Entry>> form(String directory) {
+        Section<Draft, Entry> section = new Section<>(
+                KEYS,
+                Draft::new,
+                (entry, where) -> Optional.of(new Entry(entry.source, entry.file.build(), where)),
+                node -> Section.mapping((Scalar) node, "source", ((Scalar) node).text()));
+        return new ListOf<>(section, entry -> target(entry, directory));
+    }
+
+    private static Object target(Node entry, String directory) {
+        Object target = ListOf.byKey("target", "source").apply(entry);
+        return target instanceof String path && !path.startsWith("/") ? directory + path : target;
     }
 }

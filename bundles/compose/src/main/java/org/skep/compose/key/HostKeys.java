@@ -39,7 +39,7 @@ final class HostKeys {
                     Device::newBuilder,
                     (device, where) -> Optional.of(complete(device)),
                     HostKeys::longForm),
-            Node::at);
+            ListOf.byKey("target", "source"));
 
     static final List<Key<ServiceDraft>> ALL = List.of(
             Key.of(

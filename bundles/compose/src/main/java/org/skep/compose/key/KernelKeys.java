@@ -67,7 +67,7 @@ final class KernelKeys {
                     "security_opt",
                     Texts.LIST,
                     KernelKeys::security,
-                    "`no-new-privileges`, `seccomp=unconfined`, `apparmor=unconfined`, `label=disable`."),
+                    "`no-new-privileges`, `seccomp=unconfined`, `apparmor=unconfined`, `label=disable`, and the defaults `seccomp=builtin` and `apparmor=docker-default`. Other profiles, other labels and `systempaths` are refused."),
             Key.of(
                     "gpus",
                     DeviceKeys.FORM,
@@ -101,8 +101,11 @@ final class KernelKeys {
                     privileges.getSeccompBuilder().setMode(Privileges.SeccompOpts.SeccompMode.UNCONFINED);
                 case "apparmor=unconfined" ->
                     privileges.getApparmorBuilder().setMode(Privileges.AppArmorOpts.AppArmorMode.DISABLED);
+                case "apparmor=docker-default" -> privileges.clearApparmor();
+                case "seccomp=builtin" -> privileges.clearSeccomp();
                 case "label=disable" -> privileges.getSelinuxContextBuilder().setDisable(true);
-                default -> where.error(Problems.shown(option) + " cannot be asked for in a swarm");
+                default -> where.error(Problems.shown(option) + " is not supported: use no-new-privileges, seccomp=unconfined,"
+                        + " apparmor=unconfined or label=disable");
             }
         }
     }

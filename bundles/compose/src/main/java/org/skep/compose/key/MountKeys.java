@@ -2,6 +2,7 @@ package org.skep.compose.key;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.skep.compose.form.FileMode;
 import org.skep.compose.form.Form;
 import org.skep.compose.form.Key;
@@ -9,16 +10,18 @@ import org.skep.compose.form.Keys;
 import org.skep.compose.form.ListOf;
 import org.skep.compose.form.Section;
 import org.skep.compose.form.Value;
+import org.skep.compose.form.Where;
 import org.skep.compose.tree.Node;
 import org.skep.compose.tree.Node.Fields;
 import org.skep.compose.tree.Node.Scalar;
+import org.skep.compose.tree.Problems;
 import org.skep.protocol.Mount.BindOptions.Propagation;
 
 /** The {@code volumes} of a service. */
-final class MountKeys {
+public final class MountKeys {
 
     /** How a mount is told what else stands behind the last colon of its short form. */
-    private static final String OPTIONS = "x-options";
+    public static final String OPTIONS = "x-options";
 
     private static final Keys<MountDraft> BIND = Keys.<MountDraft>of(
             Key.of(
@@ -72,8 +75,9 @@ final class MountKeys {
             Key.checked(OPTIONS, Value.TEXT, MountDraft::options, ""));
 
     /** Mounts of a service know its project's volumes only when they are complete, so they stay drafts. */
-    static final Form<List<MountDraft>> FORM =
-            new ListOf<>(new Section<>(KEYS, MountDraft::new, MountDraft::at, MountKeys::longForm), MountKeys::target);
+    static final Form<List<MountDraft>> FORM = new ListOf<>(
+            new CheckedMount(new Section<>(KEYS, MountDraft::new, MountDraft::at, MountKeys::longForm)),
+            MountKeys::target);
 
     private MountKeys() {}
 
@@ -83,8 +87,12 @@ final class MountKeys {
         if (parts.length == 1) {
             return Section.mapping(written, "type", "volume", "target", parts[0]);
         }
+        if (parts[0].isEmpty()) {
+            return node;
+        }
         List<String> options = new ArrayList<>(List.of(parts.length == 3 ? parts[2].split(",") : new String[0]));
-        boolean readOnly = options.removeIf("ro"::equals);
+        boolean readOnly = options.lastIndexOf("ro") > options.lastIndexOf("rw");
+        options.removeAll(List.of("ro", "rw"));
         boolean path = parts[0].startsWith("/") || parts[0].startsWith(".") || parts[0].startsWith("~");
         return Section.mapping(
                 written,
@@ -106,5 +114,30 @@ final class MountKeys {
                         && fields.fields().get("target").value() instanceof Scalar target
                 ? target.text().replaceFirst("/+$", "")
                 : mount.at();
+    }
+
+    /** Refuses a short form with an empty source, which has no long form. The usual cause is a variable that is not set. */
+    private record CheckedMount(Form<MountDraft> form) implements Form<MountDraft> {
+
+        @Override
+        public Node canonical(Node node) {
+            return form.canonical(node);
+        }
+
+        @Override
+        public Optional<Keys<?>> keys() {
+            return form.keys();
+        }
+
+        @Override
+        public Optional<MountDraft> read(Node node, Where where) {
+            if (node instanceof Scalar written && written.present()) {
+                String from = written.template().isEmpty() ? "" : ", from " + Problems.shown(written.template());
+                where.error("there is no source before the colon in " + Problems.shown(written.text()) + from
+                        + ": name a volume or a directory");
+                return Optional.empty();
+            }
+            return form.read(node, where);
+        }
     }
 }

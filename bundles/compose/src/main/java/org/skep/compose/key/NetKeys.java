@@ -71,7 +71,7 @@ final class NetKeys {
                     "network_mode",
                     Value.TEXT,
                     NetKeys::mode,
-                    "`host`, `none` or `bridge`: that network of the task's host."),
+                    "`host`, `none` or `bridge`: that network of the task's host. `service:NAME` and `container:NAME` are refused, also by `compose`."),
             Key.of(
                     "links",
                     Texts.LIST,

@@ -3,6 +3,9 @@ package org.skep.compose.key;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import org.skep.compose.Declared;
+import org.skep.compose.Dialect;
+import org.skep.compose.SwarmNames;
 import org.skep.compose.form.Where;
 import org.skep.compose.tree.Problems;
 import org.skep.protocol.Annotations;
@@ -13,6 +16,9 @@ import org.skep.protocol.NetworkSpec;
 final class ObjectDraft {
 
     private static final String DEVICE = "device";
+    private static final String GOLANG = "golang";
+    /** The swarm stores no empty secret or config, but tasks get an empty file from this template. */
+    private static final String EMPTY_TEMPLATE = "{{/* empty file */}}";
 
     private final Annotations.Builder annotations = Annotations.newBuilder();
     private final Driver.Builder driver = Driver.newBuilder();
@@ -24,6 +30,8 @@ final class ObjectDraft {
 
     private Optional<Where> deviceNamed = Optional.empty();
     private Optional<byte[]> content = Optional.empty();
+    private String variable = "";
+    private Where variableNamed;
     private String templating = "";
     private Where where;
 
@@ -74,16 +82,12 @@ final class ObjectDraft {
     }
 
     void variable(String name, Where at) {
-        String value = at.origin().environment().get(name);
-        if (value == null) {
-            at.error("the variable " + Problems.shown(name) + " is not set");
-        } else {
-            content(value);
-        }
+        variable = name;
+        variableNamed = at;
     }
 
     void templating(String name, Where at) {
-        if (!name.equals("golang")) {
+        if (!name.equals(GOLANG)) {
             at.error(Problems.shown(name) + " is no template driver: use golang");
         }
         templating = name;
@@ -111,7 +115,7 @@ final class ObjectDraft {
     }
 
     /** Completed by what the project is called; an object that is there already has but its name. */
-    Annotations named(String key, String project) {
+    Annotations named(String key, String project, int maxLength) {
         if (external) {
             if (driven() || annotations.getLabelsCount() > 0) {
                 where.warn("it exists already, so its driver, options and labels have no effect here");
@@ -120,22 +124,41 @@ final class ObjectDraft {
             return Annotations.newBuilder().setName(name).build();
         }
         if (annotations.getName().isEmpty()) {
-            annotations.setName(project + "_" + key);
+            annotations.setName(SwarmNames.shortened(project + "_" + key, maxLength));
         }
         return annotations.putAllLabels(Map.of(Declarations.LABEL, project)).build();
     }
 
-    /** What is in a secret or config; empty, and an error, if nothing says. */
-    Optional<byte[]> data(Declarations project, int most) {
+    /**
+     * The content of a secret or config, or empty after an error.
+     *
+     * @param unavailable collects the reasons why a content that the file declares cannot be used
+     */
+    Optional<byte[]> data(Declarations project, int most, Problems unavailable) {
         if (!file.isEmpty()) {
-            content = project.contents().read(file, most, fileNamed);
+            content = project.contents().read(file, most, fileNamed.reportingTo(unavailable));
+        } else if (!variable.isEmpty()) {
+            content = Optional.ofNullable(variableNamed.origin().environment().get(variable))
+                    .map(value -> value.getBytes(StandardCharsets.UTF_8));
+            if (content.isEmpty()) {
+                variableNamed.reportingTo(unavailable).error("the variable " + Problems.shown(variable) + " is not set");
+            }
         } else if (content.isEmpty()) {
             where.error("there is no file, nor external: true");
         }
+        if (content.isPresent() && content.get().length == 0 && project.dialect() == Dialect.COMPOSE) {
+            templating = GOLANG;
+            content(EMPTY_TEMPLATE);
+        }
         if (content.isPresent() && (content.get().length == 0 || content.get().length > most)) {
-            where.error("it has " + content.get().length + " bytes: use 1 to " + most);
+            where.reportingTo(unavailable).error("it has " + content.get().length + " bytes: use 1 to " + most);
             return Optional.empty();
         }
         return content;
+    }
+
+    /** As {@link Declared#location}. */
+    String location() {
+        return external ? where.origin().file() + ":" + where.at().line() + ":" + where.at().column() : "";
     }
 }

@@ -79,7 +79,7 @@ public final class ObjectKeys {
                                     "Addresses that are taken.")),
                     IPAMConfig::newBuilder,
                     (config, where) -> Optional.of(config.build())),
-            Node::at);
+            ListOf.byKey("subnet"));
 
     private static final Keys<IPAMOptions.Builder> IPAM = Keys.<IPAMOptions.Builder>of(
             Key.of("driver", Value.TEXT, (ipam, name) -> ipam.getDriverBuilder().setName(name), "`default`."),

@@ -9,8 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.skep.compose.Declared;
+import org.skep.compose.Dialect;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
+import org.skep.compose.SwarmNames;
 import org.skep.compose.form.Contents;
 import org.skep.compose.form.Where;
 import org.skep.compose.tree.Node;
@@ -26,6 +28,8 @@ public final class ProjectDraft implements Declarations {
 
     private static final int LARGEST_SECRET = 511_999;
     private static final int LARGEST_CONFIG = 1_023_999;
+    private static final int MAX_CONTENT_NAME = 64;
+    private static final int MAX_VOLUME_NAME = 255;
     private static final String DEFAULT_NETWORK = "default";
     /** Files name it to say nothing special, so it is left to whoever deploys them: tasks of a stack are on many hosts. */
     private static final Driver USUAL_DRIVER =
@@ -35,6 +39,10 @@ public final class ProjectDraft implements Declarations {
     private final Contents contents;
     private final Set<String> profiles;
     private final Set<String> named;
+    private final Dialect dialect;
+    private final boolean deploying;
+    private final ContentProblems secretProblems = new ContentProblems();
+    private final ContentProblems configProblems = new ContentProblems();
     private final Map<String, Declared<NetworkSpec>> networks = new LinkedHashMap<>();
     private final Map<String, Declared<NetworkSpec>> usedNetworks = new LinkedHashMap<>();
     private final Map<String, Declared<VolumeSpec>> volumes = new LinkedHashMap<>();
@@ -48,17 +56,22 @@ public final class ProjectDraft implements Declarations {
     /**
      * @param profiles those that are active
      * @param named services whose profiles become active, if they are not
+     * @param deploying whether the project is to be deployed, and not only shown
      */
-    public ProjectDraft(String name, Contents contents, Set<String> profiles, Set<String> named) {
+    public ProjectDraft(String name, Contents contents, Set<String> profiles, Set<String> named, Dialect dialect, boolean deploying) {
         this.name = name;
         this.contents = contents;
         this.profiles = profiles;
         this.named = named;
+        this.dialect = dialect;
+        this.deploying = deploying;
     }
 
     /** @param node the top of the files, joined */
     public Project read(Node node, Problems problems) {
         ProjectKeys.KEYS.read(node, Where.top(node.at(), problems)).ifPresent(keys -> keys.accept(this));
+        secrets.keySet().removeAll(secretProblems.report(problems, deploying));
+        configs.keySet().removeAll(configProblems.report(problems, deploying));
         if (!served && problems.entries().stream().noneMatch(Problems.Entry::fatal)) {
             problems.error(node.at(), "there is no 'services:'");
         }
@@ -90,12 +103,12 @@ public final class ProjectDraft implements Declarations {
 
     private static <S> void declare(
             Map<String, ObjectDraft> drafts, Map<String, Declared<S>> all, BiFunction<String, ObjectDraft, S> spec) {
-        drafts.forEach((key, draft) -> all.put(key, new Declared<>(spec.apply(key, draft), draft.external())));
+        drafts.forEach((key, draft) -> all.put(key, new Declared<>(spec.apply(key, draft), draft.external(), draft.location())));
     }
 
     private NetworkSpec network(String key, ObjectDraft draft) {
         NetworkSpec.Builder network =
-                draft.network().setAnnotations(draft.named(draft.external() ? key : Declarations.undotted(key), name));
+                draft.network().setAnnotations(draft.named(draft.external() ? key : SwarmNames.undotted(key), name, SwarmNames.MAX_DNS_LABEL));
         if (draft.driven() && !draft.driver().build().equals(USUAL_DRIVER)) {
             network.setDriverConfig(draft.driver());
         }
@@ -103,7 +116,7 @@ public final class ProjectDraft implements Declarations {
     }
 
     private VolumeSpec volume(String key, ObjectDraft draft) {
-        VolumeSpec.Builder volume = VolumeSpec.newBuilder().setAnnotations(draft.named(key, name));
+        VolumeSpec.Builder volume = VolumeSpec.newBuilder().setAnnotations(draft.named(key, name, MAX_VOLUME_NAME));
         if (draft.driven() && !draft.external()) {
             volume.setDriver(draft.volumeDriver());
         }
@@ -111,29 +124,29 @@ public final class ProjectDraft implements Declarations {
     }
 
     private SecretSpec secret(String key, ObjectDraft draft) {
-        SecretSpec.Builder secret = SecretSpec.newBuilder().setAnnotations(draft.named(key, name));
+        SecretSpec.Builder secret = SecretSpec.newBuilder().setAnnotations(draft.named(key, name, MAX_CONTENT_NAME));
         if (draft.external()) {
             return secret.build();
         }
         if (draft.driven()) {
             return secret.setDriver(draft.driver()).build();
         }
+        draft.data(this, LARGEST_SECRET, secretProblems.of(key)).map(ByteString::copyFrom).ifPresent(secret::setData);
         if (draft.templated()) {
             secret.setTemplating(draft.templating());
         }
-        draft.data(this, LARGEST_SECRET).map(ByteString::copyFrom).ifPresent(secret::setData);
         return secret.build();
     }
 
     private ConfigSpec config(String key, ObjectDraft draft) {
-        ConfigSpec.Builder config = ConfigSpec.newBuilder().setAnnotations(draft.named(key, name));
+        ConfigSpec.Builder config = ConfigSpec.newBuilder().setAnnotations(draft.named(key, name, MAX_CONTENT_NAME));
         if (draft.external()) {
             return config.build();
         }
+        draft.data(this, LARGEST_CONFIG, configProblems.of(key)).map(ByteString::copyFrom).ifPresent(config::setData);
         if (draft.templated()) {
             config.setTemplating(draft.templating());
         }
-        draft.data(this, LARGEST_CONFIG).map(ByteString::copyFrom).ifPresent(config::setData);
         return config.build();
     }
 
@@ -141,7 +154,7 @@ public final class ProjectDraft implements Declarations {
     private static void checkNames(Map<String, Where> keys) {
         Set<String> names = new HashSet<>();
         keys.forEach((key, where) -> {
-            String name = Declarations.undotted(key);
+            String name = SwarmNames.undotted(key);
             if (!names.add(name)) {
                 where.error("another one is " + Problems.shown(name) + " in the swarm, too: use another name");
             }
@@ -161,7 +174,7 @@ public final class ProjectDraft implements Declarations {
         active.values().removeIf(entry -> !isActive(entry, wanted));
         entries.keySet().stream()
                 .filter(key -> !active.containsKey(key))
-                .forEach(key -> inactive.add(Declarations.fullName(name, key)));
+                .forEach(key -> inactive.add(SwarmNames.service(name, key)));
         Map<String, Where> places = new LinkedHashMap<>();
         active.forEach((key, entry) -> places.put(key, entry.where()));
         checkNames(places);
@@ -192,6 +205,16 @@ public final class ProjectDraft implements Declarations {
     }
 
     @Override
+    public Dialect dialect() {
+        return dialect;
+    }
+
+    @Override
+    public boolean deploying() {
+        return deploying;
+    }
+
+    @Override
     public Contents contents() {
         return contents;
     }
@@ -204,7 +227,7 @@ public final class ProjectDraft implements Declarations {
                     key,
                     none -> new Declared<>(
                             NetworkSpec.newBuilder()
-                                    .setAnnotations(new ObjectDraft().named(key, name))
+                                    .setAnnotations(new ObjectDraft().named(key, name, SwarmNames.MAX_DNS_LABEL))
                                     .build(),
                             false));
         }
@@ -220,11 +243,13 @@ public final class ProjectDraft implements Declarations {
 
     @Override
     public Optional<Declared<SecretSpec>> secret(String key, Where where) {
+        secretProblems.markUsed(key);
         return find(key, secrets, "secret", where);
     }
 
     @Override
     public Optional<Declared<ConfigSpec>> config(String key, Where where) {
+        configProblems.markUsed(key);
         return find(key, configs, "config", where);
     }
 

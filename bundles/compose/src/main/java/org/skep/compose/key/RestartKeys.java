@@ -22,9 +22,9 @@ final class RestartKeys {
             Keys.<RestartPolicy.Builder>of(
                     Key.of(
                             "condition",
-                            Value.oneOf(RestartCondition.class),
+                            Value.of(RestartKeys::condition),
                             (policy, when) -> policy.setCondition(when),
-                            "`any` by default, `on-failure` or `none`."),
+                            "`any` by default, `on-failure` or `none`; also `always`, `unless-stopped` and `no`."),
                     Key.of(
                             "delay",
                             Value.DURATION,
@@ -44,6 +44,14 @@ final class RestartKeys {
             (policy, where) -> Optional.of(policy.build()));
 
     private RestartKeys() {}
+
+    private static RestartCondition condition(String text) {
+        return switch (text) {
+            case "always", "unless-stopped" -> RestartCondition.ANY;
+            case "no" -> RestartCondition.NONE;
+            default -> Value.oneOf(RestartCondition.class).parser().apply(text);
+        };
+    }
 
     static RestartPolicy parse(String text) {
         RestartPolicy.Builder policy = ServiceDefaults.RESTART.toBuilder();

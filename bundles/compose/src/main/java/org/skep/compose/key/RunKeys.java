@@ -2,6 +2,9 @@ package org.skep.compose.key;
 
 import com.google.protobuf.BoolValue;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.skep.compose.form.Command;
 import org.skep.compose.form.Key;
@@ -10,6 +13,7 @@ import org.skep.compose.form.Texts;
 import org.skep.compose.form.Value;
 import org.skep.compose.form.Where;
 import org.skep.compose.tree.Node;
+import org.skep.compose.tree.Node.Fields;
 import org.skep.compose.tree.Node.Items;
 import org.skep.protocol.ContainerSpec.Isolation;
 import org.skep.protocol.Platform;
@@ -34,14 +38,12 @@ final class RunKeys {
                     BuildKeys.FORM,
                     ServiceDraft::build,
                     "How `compose build` makes the image. A swarm takes it from a registry."),
-            Key.of(
+            command(
                     "command",
-                    Command.WORDS,
                     (service, words) -> service.container().addAllArgs(words),
-                    "Arguments. A text is split as a shell does, but no shell runs: `&&`, `>` and `$` are plain words."),
-            Key.of(
+                    "Arguments. A text is [split into words](#commands), but no shell runs."),
+            command(
                     "entrypoint",
-                    Command.WORDS,
                     (service, words) -> service.container().addAllCommand(words.isEmpty() ? NONE : words),
                     "The command itself, in place of the image's; `[]` or an empty text for none."),
             Key.of(
@@ -59,10 +61,10 @@ final class RunKeys {
                     Texts.LIST,
                     (service, groups) -> service.container().addAllGroups(groups),
                     "More groups of the user."),
-            Key.of(
+            Key.checked(
                     "hostname",
                     Value.TEXT,
-                    (service, name) -> service.container().setHostname(name),
+                    ServiceDraft::hostname,
                     "May be a template such as `{{.Node.Hostname}}`."),
             Key.of("tty", Value.SWITCH, (service, on) -> service.container().setTty(on), "A terminal."),
             Key.of(
@@ -95,11 +97,11 @@ final class RunKeys {
                     EnvFiles.FORM,
                     ServiceDraft::envFiles,
                     "Files of variables: `.env` syntax, `required: false` for those that may be missing, `format: raw` for values as they are."),
-            Key.of(
+            new Key<>(
                     "environment",
                     Pairs.VARIABLES,
-                    ServiceDraft::environment,
-                    "Variables. One without a value has that of the user, or is left out. They win over `env_file`."),
+                    RunKeys::environment,
+                    "Variables. One without a value has that of the user, or is unset in the container. They win over `env_file`."),
             new Key<>("label_file", Texts.LIST, RunKeys::labelFiles, "Files of container labels."),
             Key.of(
                     "labels",
@@ -128,6 +130,24 @@ final class RunKeys {
                     "Of containers on Windows."));
 
     private RunKeys() {}
+
+    private static Key<ServiceDraft> command(String name, BiConsumer<ServiceDraft, List<String>> setter, String meaning) {
+        Key.Effect<ServiceDraft> effect = (service, node, where) -> Command.WORDS
+                .read(node, service.project().dialect(), where)
+                .ifPresent(words -> setter.accept(service, words));
+        return new Key<>(name, Command.WORDS, effect, meaning);
+    }
+
+    private static void environment(ServiceDraft service, Node node, Where where) {
+        Map<String, String> values = Pairs.VARIABLES.read(node, where).orElse(Map.of());
+        if (node instanceof Fields fields) {
+            fields.fields().forEach((name, field) -> {
+                if (field.value().tag() != Node.Tag.RESET && (values.containsKey(name) || !name.isEmpty())) {
+                    service.variable(name, Optional.ofNullable(values.get(name)), where.of(field.value()));
+                }
+            });
+        }
+    }
 
     /** Files that are joined have directories of their own. */
     private static void labelFiles(ServiceDraft service, Node files, Where where) {

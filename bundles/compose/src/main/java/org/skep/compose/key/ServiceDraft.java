@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.skep.compose.Build;
 import org.skep.compose.Dependency;
+import org.skep.compose.Dialect;
 import org.skep.compose.Service;
+import org.skep.compose.SwarmNames;
 import org.skep.compose.form.Where;
 import org.skep.compose.tree.Origin;
 import org.skep.compose.tree.Problems;
@@ -32,6 +35,8 @@ import org.skep.protocol.Resources;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
+import org.skep.protocol.placement.HostPortRanges;
+import org.skep.template.task.TaskTemplates;
 
 /** A service while its keys are read. */
 final class ServiceDraft {
@@ -44,6 +49,9 @@ final class ServiceDraft {
         GLOBAL_JOB
     }
 
+    /** @param value empty if the variable is to be unset in the container */
+    private record Variable(Optional<String> value, Where where) {}
+
     private static final String IMAGE_LABEL = "com.docker.stack.image";
     private static final String DEFAULT_NETWORK = "default";
     private static final int LARGEST_ENV_FILE = 1 << 20;
@@ -52,13 +60,18 @@ final class ServiceDraft {
     private final String name;
     private final Declarations project;
     private final ServiceSpec.Builder spec = ServiceSpec.newBuilder();
-    private final Map<String, String> environment = new LinkedHashMap<>();
+    private final Map<String, Variable> environment = new LinkedHashMap<>();
     private final List<EnvFiles.Entry> envFiles = new ArrayList<>();
     private final Map<String, NetKeys.Attachment> networks = new LinkedHashMap<>();
     private final List<String> aliases = new ArrayList<>();
     private final Map<String, String> links = new HashMap<>();
     private final Map<String, Dependency> dependsOn = new LinkedHashMap<>();
     private final List<String> profiles = new ArrayList<>();
+    /** A set, because entries for {@code 0.0.0.0} and {@code ::} are the same port, and ranges may overlap. */
+    private final Set<PortConfig> publishedPorts = new LinkedHashSet<>();
+
+    private final Set<String> portRanges = new LinkedHashSet<>();
+    private Optional<Where> hostnameAt = Optional.empty();
     private String predefinedNetwork = "";
     private String image = "";
 
@@ -114,8 +127,13 @@ final class ServiceDraft {
         build = Optional.of(how);
     }
 
-    void environment(Map<String, String> variables) {
-        environment.putAll(variables);
+    void hostname(String hostname, Where where) {
+        container().setHostname(hostname);
+        hostnameAt = Optional.of(where);
+    }
+
+    void variable(String key, Optional<String> value, Where where) {
+        environment.put(key, new Variable(value, where));
     }
 
     void envFiles(List<EnvFiles.Entry> files) {
@@ -123,21 +141,32 @@ final class ServiceDraft {
     }
 
     /** Values in files may name the user's variables, those of {@code environment} and of earlier files; the first wins. */
-    private Map<String, String> completeEnvironment() {
-        Map<String, String> complete = new LinkedHashMap<>();
+    private Map<String, Variable> completeEnvironment() {
+        Map<String, Variable> complete = new LinkedHashMap<>();
         for (EnvFiles.Entry file : envFiles) {
             if (file.required() || project.contents().exist(file.path(), file.where())) {
-                Map<String, String> known = new HashMap<>(environment);
+                Map<String, String> known = values(environment);
                 known.putAll(file.where().origin().environment());
-                complete.putAll(variables(file.path(), file.raw(), file.where(), known, complete));
+                Map<String, String> earlier = values(complete);
+                variables(file.path(), file.raw(), file.where(), known, earlier).forEach((key, value) -> {
+                    if (!value.equals(earlier.get(key))) {
+                        complete.put(key, new Variable(Optional.of(value), file.where()));
+                    }
+                });
             }
         }
         complete.putAll(environment);
         return complete;
     }
 
+    private static Map<String, String> values(Map<String, Variable> variables) {
+        Map<String, String> values = new HashMap<>();
+        variables.forEach((key, variable) -> variable.value().ifPresent(value -> values.put(key, value)));
+        return values;
+    }
+
     void labelFile(String file, Where where) {
-        container().putAllLabels(variables(file, false, where, where.origin().environment(), Map.of()));
+        container().putAllLabels(variables(file, false, where, where.origin().environment(), container().getLabelsMap()));
     }
 
     private Map<String, String> variables(
@@ -154,7 +183,12 @@ final class ServiceDraft {
     }
 
     void publish(List<PortConfig> ports) {
-        spec.getEndpointBuilder().addAllPorts(ports);
+        publishedPorts.addAll(ports);
+        PortConfig first = ports.get(0);
+        PortConfig last = ports.get(ports.size() - 1);
+        if (project.dialect() == Dialect.COMPOSE && ports.size() > 1 && first.getTargetPort() == last.getTargetPort()) {
+            portRanges.add(HostPortRanges.describe(first, last));
+        }
     }
 
     void networks(Map<String, NetKeys.Attachment> attachments) {
@@ -219,7 +253,7 @@ final class ServiceDraft {
      */
     Optional<Service> finish(ServiceEntry entry, Set<String> present) {
         Where where = entry.where();
-        Map<String, String> variables = completeEnvironment();
+        Map<String, Variable> variables = completeEnvironment();
         if (image.isEmpty() && build.isEmpty()) {
             refuse(entry);
             return Optional.empty();
@@ -227,7 +261,7 @@ final class ServiceDraft {
         String fullName = fullName(name);
         if (!NAME.matcher(fullName).matches()) {
             where.error(Problems.shown(fullName)
-                    + " cannot be a name in the swarm: use letters, digits, - and _, 63 of them at most");
+                    + " cannot be a name in the swarm: use letters, digits, - and _, with a letter or digit at the end");
         }
         String reference = image.isEmpty() ? project.projectName() + "-" + name : image;
         spec.getAnnotationsBuilder()
@@ -238,8 +272,15 @@ final class ServiceDraft {
         container()
                 .addAllEnv(variables.entrySet().stream()
                         .sorted(Map.Entry.comparingByKey())
-                        .map(variable -> variable.getKey() + "=" + variable.getValue())
+                        .map(variable -> variable.getKey()
+                                + variable.getValue().value().map(value -> "=" + value).orElse(""))
                         .toList());
+        hostnameAt.ifPresent(at -> checkTemplate("", container().getHostname(), at));
+        if (project.dialect() == Dialect.STACK) {
+            variables.forEach((key, variable) ->
+                    variable.value().ifPresent(value -> checkTemplate(key + ": ", value, variable.where())));
+        }
+        setPorts();
         dependsOn.forEach((other, dependency) -> {
             if (present.contains(other)) {
                 spec.addDependsOn(ServiceDependency.newBuilder()
@@ -269,7 +310,7 @@ final class ServiceDraft {
     }
 
     private String fullName(String service) {
-        return Declarations.fullName(project.projectName(), service);
+        return SwarmNames.service(project.projectName(), service);
     }
 
     private static ServiceDependency.Condition condition(Dependency dependency) {
@@ -278,6 +319,26 @@ final class ServiceDraft {
             case SERVICE_HEALTHY -> ServiceDependency.Condition.HEALTHY;
             case SERVICE_COMPLETED_SUCCESSFULLY -> ServiceDependency.Condition.COMPLETED;
         };
+    }
+
+    private void checkTemplate(String prefix, String text, Where where) {
+        TaskTemplates.problem(spec.getAnnotations(), text).ifPresent(problem -> {
+            String message = prefix + problem + "; for literal braces, write " + TaskTemplates.escape("{{");
+            if (project.deploying()) {
+                where.error(message);
+            } else {
+                where.warn(message);
+            }
+        });
+    }
+
+    private void setPorts() {
+        if (!publishedPorts.isEmpty()) {
+            spec.getEndpointBuilder().addAllPorts(publishedPorts);
+        }
+        if (!portRanges.isEmpty()) {
+            spec.getAnnotationsBuilder().putLabels(HostPortRanges.LABEL, String.join(",", portRanges));
+        }
     }
 
     private void setMode(Where where) {

@@ -10,9 +10,12 @@ import org.skep.compose.form.Form;
 import org.skep.compose.form.Key;
 import org.skep.compose.form.Keys;
 import org.skep.compose.form.Named;
+import org.skep.compose.form.Rewritten;
 import org.skep.compose.form.Section;
 import org.skep.compose.form.Texts;
 import org.skep.compose.form.Value;
+import org.skep.compose.tree.Node;
+import org.skep.compose.tree.Node.Scalar;
 import org.skep.protocol.value.ValueException;
 
 /** All keys of a service. */
@@ -26,7 +29,7 @@ final class ServiceKeys {
         private boolean restart;
     }
 
-    private static final Form<Map<String, Dependency>> DEPENDENCIES = new Named<>(new Section<>(
+    private static final Form<Dependency> DEPENDENCY = new Section<>(
             Keys.<Draft>of(
                     Key.of(
                             "condition",
@@ -44,7 +47,10 @@ final class ServiceKeys {
                             (other, on) -> other.required = on,
                             "`false`: the other one may be missing.")),
             Draft::new,
-            (other, where) -> Optional.of(new Dependency(other.condition, other.required, other.restart))));
+            (other, where) -> Optional.of(new Dependency(other.condition, other.required, other.restart)));
+
+    private static final Form<Map<String, Dependency>> DEPENDENCIES =
+            new Named<>(new Rewritten<>(ServiceKeys::withCondition, DEPENDENCY));
 
     private static final List<Key<ServiceDraft>> PROJECT = List.of(
             Key.of("container_name", Value.TEXT, ServiceDraft::containerName, "For `compose` on one node."),
@@ -59,6 +65,7 @@ final class ServiceKeys {
                     ServiceDraft::profiles,
                     "The service is there only if one of them is active."),
             Key.of("pull_policy", Value.TEXT, ServiceDraft::pullPolicy, "For `compose` on one node."),
+            Key.idle("pull_refresh_after", "use `compose pull`"),
             Key.ignored("extends", "Takes over a service of this or another `file`; its own keys win."),
             Key.ignored("attach", "For `compose up`."),
             Key.ignored("develop", "For `docker compose watch`."),
@@ -74,6 +81,13 @@ final class ServiceKeys {
             List.of(RunKeys.ALL, DataKeys.ALL, NetKeys.ALL, KernelKeys.ALL, HostKeys.ALL, ResourceKeys.OLD, PROJECT));
 
     private ServiceKeys() {}
+
+    /** A name alone means {@code service_started}, and overrides the condition of an earlier file. */
+    private static Node withCondition(Node dependency) {
+        return dependency instanceof Scalar name && !name.present() && name.tag() != Node.Tag.RESET
+                ? Section.mapping(name, "condition", "service_started")
+                : dependency;
+    }
 
     private static Condition condition(String text) {
         for (Condition condition : Condition.values()) {

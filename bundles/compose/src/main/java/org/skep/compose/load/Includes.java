@@ -68,7 +68,8 @@ record Includes(Loader loader, Environments environments) {
                 .at(KEY, include.value().at());
         Optional<Node> included = FORM.read(FORM.canonical(include.value()), where).orElse(List.of()).stream()
                 .flatMap(one -> load(one.draft, one.where, above).stream())
-                .reduce(ProjectKeys.SHAPE::joined);
+                // As in Docker Compose, an earlier include overrides a later one.
+                .reduce((earlier, later) -> ProjectKeys.SHAPE.joined(later, earlier));
         Node own = without(document);
         return included.map(base -> ProjectKeys.SHAPE.joined(base, own)).orElse(own);
     }

@@ -58,6 +58,10 @@ record OnePlace(String directory) {
             return fields;
         }
         Map<String, Field> changed = new LinkedHashMap<>(fields.fields());
+        if (keys.equals(List.of("context"))) {
+            // The default is the directory of the project that has the build.
+            changed.putIfAbsent("context", new Field(fields.at(), new Scalar(fields.at(), ".")));
+        }
         changed.replaceAll(
                 (key, field) -> keys.get(0).equals(ANY) || keys.get(0).equals(key)
                         ? new Field(field.key(), change(field.value(), keys.subList(1, keys.size())))

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.skep.compose.form.Section;
 import org.skep.compose.tree.Node;
@@ -21,37 +22,53 @@ record PlainTree(boolean filled) {
     /** Others would be written otherwise than they were read: {@code 0440}, {@code 1.10}. */
     private static final Pattern WHOLE = Pattern.compile("-?(0|[1-9]\\d{0,17})");
 
+    /** Docker Compose requires strings for these keys, also if a value looks like a number. */
+    private static final Set<String> STRING_KEYS = Set.of(
+            "aliases", "command", "container_name", "content", "cpuset", "device_ids", "dockerfile", "domainname",
+            "entrypoint", "file", "gid", "hostname", "image", "name", "path", "profiles", "source", "stop_signal", "tags",
+            "test", "uid", "user", "version", "working_dir");
+
+    /** Mappings whose values are all strings. */
+    private static final Set<String> STRING_MAPS =
+            Set.of("args", "driver_opts", "environment", "labels", "options", "sysctls");
+
     Map<String, Object> of(Node top) {
-        return top instanceof Fields fields ? fields(fields) : Map.of();
+        return top instanceof Fields fields ? fields(fields, false) : Map.of();
     }
 
-    private Map<String, Object> fields(Fields node) {
+    private Map<String, Object> fields(Fields node, boolean strings) {
         Map<String, Object> plain = new LinkedHashMap<>();
         node.fields().forEach((key, field) -> {
             if (field.value().tag() != Node.Tag.RESET) {
-                plain.put(key, value(field.value()));
+                plain.put(key, value(field.value(), key, strings || STRING_KEYS.contains(key)));
             }
         });
         return plain;
     }
 
-    private Object value(Node node) {
+    private Object value(Node node, String key, boolean string) {
         if (node instanceof Fields fields) {
             Optional<String> shortForm = filled ? Optional.empty() : Section.template(fields);
-            return shortForm.<Object>map(text -> text).orElseGet(() -> fields(fields));
+            return shortForm.<Object>map(text -> text).orElseGet(() -> fields(fields, STRING_MAPS.contains(key)));
         }
         if (node instanceof Items items) {
-            return items.items().stream().map(this::value).toList();
+            return items.items().stream()
+                    .filter(item -> item.tag() != Node.Tag.RESET)
+                    .map(item -> value(item, key, string))
+                    .toList();
         }
         Scalar scalar = (Scalar) node;
         if (!scalar.present()) {
             return null;
         }
         String text = filled || scalar.template().isEmpty() ? scalar.text().replace("$", "$$") : scalar.template();
-        if (!scalar.quoted() && WHOLE.matcher(text).matches()) {
+        if (string || scalar.quoted()) {
+            return text;
+        }
+        if (WHOLE.matcher(text).matches()) {
             return Long.valueOf(text);
         }
-        boolean word = !scalar.quoted() && List.of("true", "false").contains(text);
+        boolean word = List.of("true", "false").contains(text);
         return word ? Boolean.valueOf(text) : text;
     }
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.skep.compose.Dialect;
 import org.skep.compose.Project;
 import org.skep.compose.ProjectRequest;
 import org.skep.compose.Sources;
@@ -34,17 +35,19 @@ public final class ProjectLoader {
 
     private final Sources sources;
     private final ProjectRequest request;
+    private final Dialect dialect;
     private final Problems problems;
 
-    public ProjectLoader(Sources sources, ProjectRequest request, Problems problems) {
+    public ProjectLoader(Sources sources, ProjectRequest request, Dialect dialect, Problems problems) {
         this.sources = new ReadOnce(sources);
         this.request = request;
+        this.dialect = dialect;
         this.problems = problems;
     }
 
     /** Its problems are with those that were given. */
-    public Project load() {
-        return read((project, node) -> project.read(node, problems));
+    public Project load(boolean deploying) {
+        return read(deploying, (project, node) -> project.read(node, problems));
     }
 
     /**
@@ -53,13 +56,14 @@ public final class ProjectLoader {
      * @param filled whether variables are to be filled in
      */
     public Map<String, Object> join(boolean filled) {
-        return read((project, node) -> {
-            project.read(node, problems);
-            return new PlainTree(filled).of(new OnePlace(node.at().origin().directory()).of(node));
+        return read(false, (project, node) -> {
+            Project loaded = project.read(node, problems);
+            Node moved = new OnePlace(node.at().origin().directory()).of(node);
+            return new PortableTree(loaded, filled).of(new PlainTree(filled).of(moved));
         });
     }
 
-    private <T> T read(BiFunction<ProjectDraft, Node, T> result) {
+    private <T> T read(boolean deploying, BiFunction<ProjectDraft, Node, T> result) {
         Contents contents = new Contents(sources);
         Environments environments = new Environments(contents);
         List<String> envFiles = (request.envFiles().isEmpty()
@@ -84,7 +88,7 @@ public final class ProjectLoader {
         environment.put(NAME, name);
         Set<String> profiles =
                 request.profiles().isEmpty() ? Set.copyOf(words(environment.get(PROFILES))) : request.profiles();
-        ProjectDraft project = new ProjectDraft(name, contents, profiles, request.services());
+        ProjectDraft project = new ProjectDraft(name, contents, profiles, request.services(), dialect, deploying);
         Node nothing = new Fields(where.at(), Node.Tag.NONE, Map.of());
         return result.apply(
                 project,

@@ -2,7 +2,7 @@ package org.skep.compose.variable;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.skep.api.file.TextException;
 import org.skep.api.file.TextLines;
 import org.skep.compose.tree.Origin;
@@ -17,7 +17,13 @@ import org.skep.compose.variable.Interpolation.BadTemplateException;
  */
 public final class EnvFile {
 
-    private static final String SPACES = " \t";
+    /** The spaces that Docker Compose skips before a value. */
+    private static final String SPACES = " \t\u000b\f\u0085\u00a0";
+
+    private static final Pattern OCTAL_BYTE = Pattern.compile("[0-3][0-7]{2}");
+    /** What Docker Compose accepts after a closing quote: the start of another statement. */
+    private static final Pattern NEXT_STATEMENT =
+            Pattern.compile("[\\p{L}\\p{N}_.\\[\\] \\t-]+(?:[=:\\n]|\\z)");
 
     private final Origin origin;
     private final String text;
@@ -30,6 +36,8 @@ public final class EnvFile {
 
     private int line = 1;
     private int lineStart;
+    /** Total length of the variables that were looked up. Each line could double it, so it is limited. */
+    private long substituted;
 
     private EnvFile(Origin origin, String text, boolean raw, Problems problems) {
         this.origin = origin;
@@ -57,14 +65,14 @@ public final class EnvFile {
     }
 
     private void read() {
-        skip(SPACES + "\n");
+        skipWhitespace();
         while (next < text.length()) {
             if (text.charAt(next) == '#') {
                 restOfLine();
             } else {
                 variable();
             }
-            skip(SPACES + "\n");
+            skipWhitespace();
         }
     }
 
@@ -92,28 +100,44 @@ public final class EnvFile {
         if (raw) {
             return restOfLine();
         }
-        skip(SPACES);
+        skipSpaces();
         char quote = next < text.length() ? text.charAt(next) : '\n';
         if (quote != '"' && quote != '\'') {
-            String value = restOfLine().strip();
-            int comment = value.startsWith("#") ? 0 : value.indexOf(" #");
-            return expand(comment < 0 ? value : value.substring(0, comment).strip(), at);
+            String value = restOfLine();
+            int comment = value.indexOf(" #");
+            int end = comment < 0 ? value.length() : comment;
+            while (end > 0 && isWhitespace(value.charAt(end - 1))) {
+                end--;
+            }
+            return expand(value.substring(0, end), at);
         }
         String value = quoted(quote, at);
-        String rest = restOfLine().strip();
-        if (!rest.isEmpty() && !rest.startsWith("#")) {
-            problems.error(at, "there is text behind the closing quote: " + Problems.shown(rest));
-        }
+        checkAfterQuote(at);
         return quote == '"' ? expand(value, at) : value;
+    }
+
+    /** The message does not show the text, which may be part of a password. */
+    private void checkAfterQuote(Position at) {
+        skipSpaces();
+        if (next == text.length() || text.charAt(next) == '\n' || text.charAt(next) == '#') {
+            return;
+        }
+        if (NEXT_STATEMENT.matcher(text).region(next, text.length()).lookingAt()) {
+            problems.warn(at, "", "the text after the closing quote is not part of the value");
+        } else {
+            problems.error(at, "there is text after the closing quote: put the whole value in one pair of quotes");
+            restOfLine();
+        }
     }
 
     /** What is within double quotes is left as a text to expand, with dollars that are escaped doubled. */
     private String quoted(char quote, Position at) {
         StringBuilder value = new StringBuilder();
-        for (next++; next < text.length() && text.charAt(next) != quote; next++) {
-            char c = text.charAt(next);
-            if (c == '\\' && next + 1 < text.length() && (quote == '"' || text.charAt(next + 1) == quote)) {
-                value.append(escaped(text.charAt(++next)));
+        next++;
+        while (next < text.length() && text.charAt(next) != quote) {
+            char c = text.charAt(next++);
+            if (c == '\\' && next < text.length()) {
+                value.append(escaped(quote));
             } else {
                 value.append(c);
             }
@@ -125,34 +149,74 @@ public final class EnvFile {
         return value.toString();
     }
 
-    private static String escaped(char c) {
+    /** Reads the escape sequence after a backslash. */
+    private String escaped(char quote) {
+        char c = text.charAt(next++);
+        if (c == quote) {
+            return String.valueOf(c);
+        }
+        if (quote == '\'') {
+            return "\\" + c;
+        }
         return switch (c) {
+            case 'a' -> "\007";
+            case 'b' -> "\b";
+            case 'f' -> "\f";
             case 'n' -> "\n";
             case 'r' -> "\r";
             case 't' -> "\t";
+            case 'v' -> "\013";
             case '$' -> "$$";
-            case '"', '\\', '\'' -> String.valueOf(c);
+            case '\\' -> "\\";
+            case '0' -> octal();
             default -> "\\" + c;
         };
     }
 
-    private String expand(String value, Position at) {
-        if (value.indexOf('$') < 0) {
-            return value;
+    /** Without three octal digits after the zero, Docker Compose keeps the backslash and drops the zero. */
+    private String octal() {
+        var digits = OCTAL_BYTE.matcher(text).region(next, text.length());
+        if (!digits.lookingAt()) {
+            return "\\";
         }
-        Function<String, String> known = name -> origin.environment().getOrDefault(name, variables.get(name));
+        next = digits.end();
+        return Character.toString(Integer.parseInt(digits.group(), 8));
+    }
+
+    private String expand(String value, Position at) {
+        String expanded = "";
         try {
-            return Interpolation.expand(value, new KnownVariables(known, at, problems));
+            expanded = Interpolation.expand(value, new KnownVariables(this::lookUp, at, problems));
         } catch (BadTemplateException e) {
             problems.error(at, Problems.shown(value) + ": " + e.getMessage());
-            return "";
+        }
+        if (substituted > Interpolation.MAX_LENGTH) {
+            problems.error(at, "the variables of this file expand to more than " + Interpolation.MAX_LENGTH + " characters");
+            next = text.length();
+        }
+        return expanded;
+    }
+
+    private String lookUp(String name) {
+        String value = origin.environment().getOrDefault(name, variables.get(name));
+        substituted += value == null ? 0 : value.length();
+        return value;
+    }
+
+    private void skipSpaces() {
+        while (next < text.length() && SPACES.indexOf(text.charAt(next)) >= 0) {
+            next++;
         }
     }
 
-    private void skip(String characters) {
-        while (next < text.length() && characters.indexOf(text.charAt(next)) >= 0) {
+    private void skipWhitespace() {
+        while (next < text.length() && isWhitespace(text.charAt(next))) {
             next++;
         }
+    }
+
+    private static boolean isWhitespace(char c) {
+        return c == '\n' || SPACES.indexOf(c) >= 0 || Character.isSpaceChar(c);
     }
 
     /** What is left of the line. */

@@ -28,27 +28,30 @@ public final class Interpolation {
         }
     }
 
+    /** Limit for the length of a result, in characters. */
+    static final int MAX_LENGTH = 8 << 20;
+
     private static final Pattern NAME = Pattern.compile("[_a-zA-Z][_a-zA-Z0-9]*");
     private static final int DEEPEST = 50;
 
     private final String text;
     private final Variables variables;
+    private final int depth;
     private int next;
-    private int depth;
 
-    private Interpolation(String text, Variables variables) {
+    private Interpolation(String text, Variables variables, int depth) {
         this.text = text;
         this.variables = variables;
+        this.depth = depth;
     }
 
     public static String expand(String text, Variables variables) throws BadTemplateException {
-        return text.indexOf('$') < 0 ? text : new Interpolation(text, variables).text(true);
+        return text.indexOf('$') < 0 ? text : new Interpolation(text, variables, 0).text();
     }
 
-    /** @param used whether the result counts: what stands in a default that is not needed may be missing */
-    private String text(boolean used) throws BadTemplateException {
+    private String text() throws BadTemplateException {
         StringBuilder result = new StringBuilder();
-        while (next < text.length() && !(depth > 0 && text.charAt(next) == '}')) {
+        while (next < text.length()) {
             char c = text.charAt(next);
             if (c != '$') {
                 result.append(c);
@@ -58,11 +61,14 @@ public final class Interpolation {
                 next += 2;
             } else if (text.startsWith("${", next)) {
                 next += 2;
-                result.append(braced(used));
+                result.append(braced());
             } else {
                 next++;
                 String name = name();
-                result.append(name.isEmpty() ? "$" : plain(name, used));
+                result.append(name.isEmpty() ? "$" : plain(name));
+            }
+            if (result.length() > MAX_LENGTH) {
+                throw new BadTemplateException("the result has more than " + MAX_LENGTH + " characters");
             }
         }
         return result.toString();
@@ -77,60 +83,84 @@ public final class Interpolation {
         return matcher.group();
     }
 
-    private String plain(String name, boolean used) {
+    private String plain(String name) {
         String value = variables.value(name);
-        if (value == null && used) {
+        if (value == null) {
             variables.unset(name);
         }
         return value == null ? "" : value;
     }
 
-    private String braced(boolean used) throws BadTemplateException {
+    private String braced() throws BadTemplateException {
         String name = name();
         if (name.isEmpty() || next >= text.length()) {
             throw bad();
         }
         if (text.charAt(next) == '}') {
             next++;
-            return plain(name, used);
+            return plain(name);
         }
         boolean emptyCounts = text.charAt(next) == ':';
         next += emptyCounts ? 1 : 0;
         char operator = next < text.length() ? text.charAt(next++) : ' ';
+        if ("-+?".indexOf(operator) < 0) {
+            throw bad();
+        }
+        int end = operandEnd();
+        String operand = text.substring(next, end);
+        next = end + 1;
         String value = variables.value(name);
         boolean set = value != null && !(emptyCounts && value.isEmpty());
-        return switch (operator) {
-            case '-' -> {
-                String otherwise = operand(used && !set);
-                yield set ? value : otherwise;
-            }
-            case '+' -> {
-                String instead = operand(used && set);
-                yield set ? instead : "";
-            }
-            case '?' -> {
-                String error = operand(used && !set);
-                if (!set && used) {
-                    throw new BadTemplateException(
-                            "the variable " + name + " must have a value" + (error.isBlank() ? "" : ": " + error));
-                }
-                yield set ? value : "";
-            }
-            default -> throw bad();
-        };
+        if (operator == '+') {
+            return set ? nested(operand) : "";
+        }
+        if (set) {
+            return value;
+        }
+        String expanded = nested(operand);
+        if (operator == '?') {
+            throw new BadTemplateException(
+                    "the variable " + name + " must have a value" + (expanded.isBlank() ? "" : ": " + expanded.replace('\n', ' ')));
+        }
+        return expanded;
     }
 
-    private String operand(boolean used) throws BadTemplateException {
-        if (++depth > DEEPEST) {
-            throw new BadTemplateException("its variables are nested more than " + DEEPEST + " deep");
+    /**
+     * Finds the brace that ends an operand, by the rules of Docker Compose: braces count in pairs, except directly after an
+     * opening brace, and the last closing brace of the line ends an operand whose braces do not balance.
+     */
+    private int operandEnd() throws BadTemplateException {
+        int open = 1;
+        int last = -1;
+        boolean skipped = false;
+        for (int i = next; i < text.length() && (last < 0 || text.charAt(i) != '\n'); i++) {
+            char c = text.charAt(i);
+            if (c == '}') {
+                last = i;
+            }
+            if (skipped) {
+                skipped = false;
+            } else if (c == '{') {
+                open++;
+                skipped = true;
+            } else if (c == '}') {
+                open--;
+                if (open == 0) {
+                    break;
+                }
+            }
         }
-        String operand = text(used);
-        if (next >= text.length()) {
+        if (last < 0) {
             throw new BadTemplateException("a '${' is not closed");
         }
-        next++;
-        depth--;
-        return operand;
+        return last;
+    }
+
+    private String nested(String operand) throws BadTemplateException {
+        if (depth == DEEPEST) {
+            throw new BadTemplateException("its variables are nested more than " + DEEPEST + " deep");
+        }
+        return new Interpolation(operand, variables, depth + 1).text();
     }
 
     private static BadTemplateException bad() {

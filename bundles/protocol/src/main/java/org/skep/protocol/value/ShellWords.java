@@ -18,7 +18,7 @@ public final class ShellWords {
             boolean last = i + 1 == text.length();
             if (quote == '\'' && c != '\'') {
                 word.append(c);
-            } else if (c == '\\' && !last && (quote == 0 || "\"\\".indexOf(text.charAt(i + 1)) >= 0)) {
+            } else if (c == '\\' && !last && (quote == 0 || "\"\\$`\n".indexOf(text.charAt(i + 1)) >= 0)) {
                 word.append(text.charAt(++i));
                 inWord = true;
             } else if (quote != 0 && c == quote) {

@@ -100,6 +100,7 @@ class ValuesTest {
                 "a \"b c\"  d|a;b c;d",
                 "a\\ b|a b",
                 "\"a \\\"b\\\" $x\"|a \"b\" $x",
+                "\"a \\$x \\d\"|a $x \\d",
                 "a''b|ab",
                 "'' x|;x"
             })

@@ -48,7 +48,7 @@ final class Program {
         this.in = in;
         variables = ClientEnvironment.of(request.variables());
         // it is on this host, so its clock shows this host's time unless it says otherwise
-        variables.putIfAbsent("TZ", ZoneId.systemDefault().getId());
+        variables.putIfAbsent("SKEP_TZ", ZoneId.systemDefault().getId());
         out = new PrintStream(sender.stream(Frames.OUTPUT), true, StandardCharsets.UTF_8);
         err = new PrintStream(sender.stream(Frames.ERRORS), true, StandardCharsets.UTF_8);
     }

@@ -45,6 +45,14 @@ class RendererTest {
         assertThat(Yaml.dump(List.of(Bytes.of(new byte[] {'a', '=', 'b'})))).isEqualTo("- YT1i\n");
     }
 
+    @Test
+    void yamlQuotesTextThatOtherReadersWouldConvert() {
+        for (String text : List.of("True", "no", "010", "0x1F", "1e3", "1_000", "22:22", ".5", "~", "2024-01-01")) {
+            assertThat(Yaml.dump(List.of(text))).isEqualTo("- '" + text + "'\n");
+        }
+        assertThat(Yaml.dump(List.of("10.0.0.1", "5s"))).isEqualTo("- 10.0.0.1\n- 5s\n");
+    }
+
     private static String golden(String file) throws IOException {
         try (InputStream in = RendererTest.class.getResourceAsStream(file)) {
             assertThat(in).as(file).isNotNull();

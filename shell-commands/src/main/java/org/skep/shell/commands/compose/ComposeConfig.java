@@ -44,7 +44,7 @@ public final class ComposeConfig implements ShellCommand {
     @Override
     public Outcome run(Session session) {
         if (services || images) {
-            Project read = project.read(session);
+            Project read = project.inspect(session, List.of());
             return ProjectProblems.tell(read.problems(), session).orElseGet(() -> new Outcome.Text(names(read)));
         }
         Joined joined = project.join(session, !raw);

@@ -71,7 +71,7 @@ public final class ComposePull implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        Project read = project.read(session, services);
+        Project read = project.inspect(session, services);
         Optional<Outcome> refused = ProjectProblems.tell(read.problems(), session);
         if (refused.isPresent()) {
             return refused.get();

@@ -25,6 +25,7 @@ import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.runtime.NodeImages;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
+import org.skep.compose.SwarmNames;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
 import org.skep.control.access.Needs;
@@ -46,12 +47,14 @@ import org.skep.shell.commands.progress.FailureReport;
 import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.progress.StatusPoller;
 import org.skep.shell.commands.service.Asking;
+import org.skep.shell.commands.stack.ExternalObjects;
 import org.skep.shell.commands.stack.ProjectProblems;
 import org.skep.shell.commands.stack.StackSpecs;
 import org.skep.shell.commands.task.TaskCommand;
 import org.skep.shell.commands.task.TaskExec;
 import org.skep.shell.commands.value.EnvVar;
 import org.skep.shell.commands.value.Values;
+import org.skep.template.task.TaskTemplates;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -158,7 +161,8 @@ public final class ComposeRun implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         Project read = project.read(session, List.of(service));
-        Optional<Outcome> refused = ProjectProblems.tell(read.problems(), session);
+        Optional<Outcome> refused = ProjectProblems.tell(read.problems(), session)
+                .or(() -> ExternalObjects.check(new Selection(List.of(service), alone).of(read), control));
         if (refused.isPresent()) {
             return refused.get();
         }
@@ -242,7 +246,7 @@ public final class ComposeRun implements ShellCommand {
         ServiceSpec.Builder spec = like.toBuilder();
         String name = like.getAnnotations().getName() + "_run_"
                 + UUID.randomUUID().toString().substring(0, 8);
-        spec.getAnnotationsBuilder().setName(own.name(name)).putLabels(Stacks.ONE_OFF_LABEL, "True");
+        spec.getAnnotationsBuilder().setName(own.name(SwarmNames.shortened(name, SwarmNames.MAX_DNS_LABEL))).putLabels(Stacks.ONE_OFF_LABEL, "True");
         if (remove && detach) {
             spec.getAnnotationsBuilder().putLabels(ProjectServices.REMOVED_LABEL, "");
         }
@@ -260,7 +264,7 @@ public final class ComposeRun implements ShellCommand {
         if (!detach) {
             container.putLabels(ContainerLabels.ATTENDED, "");
         }
-        env.forEach(variable -> container.addEnv(variable.resolve(session::environment)));
+        env.forEach(variable -> container.addEnv(TaskTemplates.escapeVariable(variable.resolve(session::environment))));
         if (!command.isEmpty() || entrypoint.isPresent()) {
             container.clearArgs().addAllArgs(command);
         }

@@ -39,6 +39,7 @@ import org.skep.shell.commands.field.Replication;
 import org.skep.shell.commands.progress.FailureReport;
 import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.service.Scale;
+import org.skep.shell.commands.stack.ExternalObjects;
 import org.skep.shell.commands.stack.ProjectProblems;
 import org.skep.shell.commands.stack.StackChanges;
 import org.skep.shell.commands.stack.StackSpecs;
@@ -157,7 +158,8 @@ public final class ComposeUp implements ShellCommand {
             throw SkepException.user("ARGUMENTS_INVALID", "--build and --no-build exclude each other", "give one");
         }
         Project read = project.read(session, services);
-        Optional<Outcome> refused = ProjectProblems.tell(read.problems(), session);
+        Optional<Outcome> refused = ProjectProblems.tell(read.problems(), session)
+                .or(() -> ExternalObjects.check(new Selection(services, alone).of(read), control));
         if (refused.isPresent()) {
             return refused.get();
         }

@@ -2,6 +2,7 @@ package org.skep.shell.commands.compose;
 
 import com.google.protobuf.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import org.skep.api.network.PredefinedNetworks;
@@ -16,6 +17,7 @@ import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.UpdateConfig;
+import org.skep.template.task.TaskTemplates;
 
 /** A project as docker compose runs it: on one host, with what compose takes for granted where its files say nothing. */
 record OneNode(String id) {
@@ -30,7 +32,7 @@ record OneNode(String id) {
             .setCondition(RestartPolicy.RestartCondition.NONE)
             .build();
 
-    private static final String SERVICE = "com.docker.compose.service";
+    static final String SERVICE = "com.docker.compose.service";
 
     Project bind(Project project) {
         return new Project(
@@ -82,6 +84,11 @@ record OneNode(String id) {
         if (!task.hasRestart()) {
             task.setRestart(NEVER);
         }
+        // Docker Compose has no templates: braces in a value reach the container as they are.
+        List<String> variables = task.getContainer().getEnvList().stream()
+                .map(TaskTemplates::escapeVariable)
+                .toList();
+        task.getContainerBuilder().clearEnv().addAllEnv(variables);
         // Tools find the containers of a project by these.
         task.getContainerBuilder().putLabels(ContainerLabels.PROJECT, project).putLabels(SERVICE, name);
         spec.getEndpointBuilder()

@@ -6,6 +6,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.compose.ComposeReader;
 import org.skep.compose.ComposeReader.Joined;
+import org.skep.compose.Dialect;
 import org.skep.compose.Problem;
 import org.skep.compose.Project;
 import org.skep.compose.ProjectRequest;
@@ -69,9 +70,9 @@ public final class ProjectFlags {
         // Nothing to do.
     }
 
-    /** With all that is wrong with its files. */
-    Project read(Session session) {
-        return read(session, List.of());
+    /** For commands that deploy nothing, and so do not need the files of secrets and configs. */
+    Project inspect(Session session, List<String> services) {
+        return read(session, (reader, request) -> reader.inspect(request.withServices(services)));
     }
 
     /** @param services that the line names: who does wants them, and so their profiles */
@@ -97,7 +98,7 @@ public final class ProjectFlags {
         if (!name.isEmpty()) {
             return name;
         }
-        Project project = read(session);
+        Project project = inspect(session, List.of());
         project.problems().stream().filter(Problem::fatal).findFirst().ifPresent(ProjectFlags::refuse);
         return project.name();
     }
@@ -113,6 +114,7 @@ public final class ProjectFlags {
                         files,
                         envFiles,
                         profiles,
+                        Dialect.COMPOSE,
                         "name the project with \"compose -p NAME\", or send it: \"tar c . | ssh HOST compose -f - -p NAME up -d\"")
                 .read(
                         session,

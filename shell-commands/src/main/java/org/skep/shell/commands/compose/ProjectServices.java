@@ -1,5 +1,6 @@
 package org.skep.shell.commands.compose;
 
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -9,11 +10,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.compose.SwarmNames;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
 import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskSpec;
 import org.skep.protocol.Times;
 
 /** What the swarm has of a project. People call its services as the files do. */
@@ -40,7 +43,7 @@ record ProjectServices(Control control, String project) {
             return all;
         }
         Set<String> unknown = new HashSet<>(names);
-        all.forEach(service -> unknown.remove(name(service)));
+        all.forEach(service -> unknown.removeAll(acceptedNames(service)));
         if (!unknown.isEmpty()) {
             throw SkepException.user(
                     ErrorCodes.NOT_FOUND,
@@ -49,7 +52,7 @@ record ProjectServices(Control control, String project) {
                             ? "\"compose up -d\" creates its services"
                             : "it has " + all.stream().map(this::name).collect(Collectors.joining(", ")));
         }
-        return all.stream().filter(service -> names.contains(name(service))).toList();
+        return all.stream().filter(service -> !Collections.disjoint(names, acceptedNames(service))).toList();
     }
 
     /** As {@link #named}, but one-off commands are left alone unless they are named. */
@@ -106,11 +109,21 @@ record ProjectServices(Control control, String project) {
 
     /** As the files have it. */
     String name(Service service) {
-        return shortened(service.getSpec().getAnnotations().getName());
+        return key(service.getSpec().getAnnotations().getName(), service.getSpec().getTask());
     }
 
     String name(Task task) {
-        return shortened(task.getServiceAnnotations().getName());
+        return key(task.getServiceAnnotations().getName(), task.getSpec());
+    }
+
+    /** The name in the swarm lacks the dots of a key, and the end of a long key. One-off commands have names of their own. */
+    private String key(String swarmName, TaskSpec task) {
+        String key = task.getContainer().getLabelsOrDefault(OneNode.SERVICE, "");
+        return SwarmNames.service(project, key).equals(swarmName) ? key : shortened(swarmName);
+    }
+
+    private List<String> acceptedNames(Service service) {
+        return List.of(name(service), shortened(service.getSpec().getAnnotations().getName()));
     }
 
     /** {@code PROJECT-SERVICE-1}, as docker compose would call its container. */

@@ -4,6 +4,7 @@ import java.util.List;
 import org.skep.api.command.Session;
 import org.skep.compose.ComposeReader;
 import org.skep.compose.ComposeReader.Joined;
+import org.skep.compose.Dialect;
 import org.skep.compose.Project;
 import picocli.CommandLine.Option;
 
@@ -54,6 +55,7 @@ public final class ProjectOptions {
                 files,
                 envFiles,
                 profiles,
+                Dialect.STACK,
                 "send the project on standard input: \"tar c . | ssh HOST stack deploy " + name + " -\"");
     }
 }

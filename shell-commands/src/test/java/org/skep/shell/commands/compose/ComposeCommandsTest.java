@@ -46,6 +46,7 @@ import org.skep.shell.commands.testing.FakeImages;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.Fakes;
 import org.skep.shell.commands.testing.Lines;
+import org.skep.template.task.TaskTemplates;
 
 class ComposeCommandsTest {
 
@@ -173,6 +174,32 @@ class ComposeCommandsTest {
         assertThat(control.stacks.deployed.getServicesList())
                 .singleElement()
                 .satisfies(web -> assertThat(web.getDependsOnList()).isEmpty());
+    }
+
+    @Test
+    void valuesReachTheContainerUnchanged() throws IOException {
+        given("services: {web: {image: web, environment: ['SUBJECT=Hello {{ .Name }}', 'TZ=$TZ${SKEP_TZ:-}']}}");
+        Files.writeString(parent.resolve("Shop/.env"), "TZ=Europe/Berlin\n");
+        session.variable("SKEP_TZ", "Etc/UTC");
+
+        printed(up(), "-d");
+
+        ContainerSpec expanded = TaskTemplates.check(deployed(0).getAnnotations(), deployed(0).getTask().getContainer());
+        assertThat(expanded.getEnvList()).containsExactly("SUBJECT=Hello {{ .Name }}", "TZ=Europe/Berlin");
+    }
+
+    @Test
+    void aServiceWithAShortenedNameAnswersToItsKey() throws IOException {
+        String key = "k".repeat(70);
+        given("services: {" + key + ": {image: web}}");
+        printed(up(), "-d");
+        Service service = Service.newBuilder().setId("long").setSpec(deployed(0)).build();
+        control.services.add(service);
+
+        ProjectServices known = new ProjectServices(control, "shop");
+
+        assertThat(known.named(List.of(key))).containsExactly(service);
+        assertThat(known.name(service)).isEqualTo(key);
     }
 
     @Test

@@ -209,6 +209,27 @@ class StackCommandsTest {
     }
 
     @Test
+    void namesAllMissingExternalObjects() throws IOException {
+        given("compose.yaml", """
+                services: {web: {image: nginx, networks: [proxy], secrets: [key, token]}}
+                networks:
+                  proxy: {external: true}
+                secrets:
+                  key: {external: true}
+                  token: {external: true}
+                  unused: {external: true}
+                """);
+
+        assertThat(printed(deploy(), "-d", "--resolve-image", "never", "shop"))
+                .contains(
+                        "compose.yaml:3:3: the external network proxy does not exist",
+                        "compose.yaml:5:3: the external secret key does not exist",
+                        "compose.yaml:6:3: the external secret token does not exist")
+                .doesNotContain("unused");
+        assertThat(control.stacks.asked).isEmpty();
+    }
+
+    @Test
     void joinsItsFiles() throws IOException {
         given("a.yaml", "services: {web: {image: nginx, user: \"007\"}}");
         given("b.yaml", "services: {web: {environment: {A: $B}}}");

@@ -222,6 +222,15 @@ class ValuesTest {
                 .hasMessage("the time zone 'UTC-2' of your environment is not known here");
     }
 
+    @Test
+    void theClientsZoneCountsUnlessTheUserSetsOne() {
+        FakeSession session = new FakeSession().variable("SKEP_TZ", "Europe/Berlin");
+        Since since = Since.parse("2026-12-18T16:54:15");
+
+        assertThat(since.from(Instant.EPOCH, session)).isEqualTo("2026-12-18T15:54:15Z");
+        assertThat(since.from(Instant.EPOCH, session.variable("TZ", "UTC"))).isEqualTo("2026-12-18T16:54:15Z");
+    }
+
     private static Instant moment(String text, String zone) {
         return Since.parse(text).from(Instant.parse("2026-11-20T12:00:00Z"), new FakeSession().variable("TZ", zone));
     }

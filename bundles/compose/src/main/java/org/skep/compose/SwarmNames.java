@@ -1,0 +1,33 @@
+package org.skep.compose;
+
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+
+/** The names that the objects of a project have in the swarm. */
+public final class SwarmNames {
+
+    /** Names of services and networks are DNS labels. */
+    public static final int MAX_DNS_LABEL = 63;
+
+    private static final int HASH_LENGTH = 8;
+
+    private SwarmNames() {}
+
+    /** What a key becomes in the names of services and networks: those of a swarm have no dots. */
+    public static String undotted(String key) {
+        return key.replace('.', '-');
+    }
+
+    public static String service(String project, String key) {
+        return shortened(project + "_" + undotted(key), MAX_DNS_LABEL);
+    }
+
+    /** Replaces the end of a name that is too long with a hash of the whole name. Deployed objects depend on this hash. */
+    public static String shortened(String name, int maxLength) {
+        if (name.length() <= maxLength) {
+            return name;
+        }
+        String hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
+        return name.substring(0, maxLength - HASH_LENGTH - 1) + "-" + hash.substring(0, HASH_LENGTH);
+    }
+}

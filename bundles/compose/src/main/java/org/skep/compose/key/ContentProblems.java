@@ -1,0 +1,36 @@
+package org.skep.compose.key;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.skep.compose.tree.Problems;
+
+/** Why contents of secrets or configs are unavailable. That is an error only if a service that is deployed uses the content. */
+final class ContentProblems {
+
+    private final Map<String, Problems> byKey = new LinkedHashMap<>();
+    private final Set<String> used = new HashSet<>();
+
+    Problems of(String key) {
+        return byKey.computeIfAbsent(key, none -> new Problems());
+    }
+
+    void markUsed(String key) {
+        used.add(key);
+    }
+
+    /** @return the keys whose content is unavailable */
+    Set<String> report(Problems problems, boolean deploying) {
+        Set<String> unavailable = new HashSet<>();
+        byKey.forEach((key, found) -> found.entries().forEach(entry -> {
+            unavailable.add(key);
+            if (deploying && used.contains(key)) {
+                problems.error(entry.at(), entry.message());
+            } else {
+                problems.warn(entry.at(), "", entry.message());
+            }
+        }));
+        return unavailable;
+    }
+}

@@ -1,0 +1,92 @@
+package org.skep.protocol.placement;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.skep.protocol.PortConfig;
+import org.skep.protocol.PortConfig.PublishMode;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.placement.PublishedPorts.Port;
+import org.skep.protocol.value.PortMapping;
+import org.skep.protocol.value.ValueException;
+
+/**
+ * Ranges of host ports from which each task gets one port, as with {@code 8000-8002:80} in Docker Compose. The service
+ * publishes every port of the range and names the range in a label, so a manager that ignores the label gives a task all of them.
+ */
+public final class HostPortRanges {
+
+    /** A label of the service: the ranges, such as {@code 8000-8002:80/tcp}, separated by commas. */
+    public static final String LABEL = "org.skep.host-port-ranges";
+
+    private HostPortRanges() {}
+
+    /** One range for the label. */
+    public static String describe(PortConfig first, PortConfig last) {
+        return first.getPublishedPort() + "-" + last.getPublishedPort() + ":" + first.getTargetPort() + "/"
+                + first.getProtocol().name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Whether the task's ports may differ from those of the other tasks of its service. */
+    public static boolean appliesTo(Task task) {
+        return task.getServiceAnnotations().containsLabels(LABEL);
+    }
+
+    /**
+     * Keeps one port of each range: the one for the task's slot, or else the next one that no other task uses. If all are in
+     * use, the task gets the one for its slot, and the scheduler makes it wait.
+     *
+     * @param ports all ports of the task's service
+     * @param tasks all tasks of the swarm, because the task has no node yet
+     */
+    public static List<PortConfig> select(Task task, List<PortConfig> ports, Collection<Task> tasks) {
+        Set<Port> used = new HashSet<>();
+        tasks.stream()
+                .filter(other -> !other.getId().equals(task.getId()) && isActive(other))
+                .flatMap(other -> PublishedPorts.onHost(other.getEndpoint().getPortsList()).stream())
+                .forEach(hostPort -> used.add(hostPort.port()));
+        List<PortConfig> selected = new ArrayList<>(ports);
+        for (String text : task.getServiceAnnotations().getLabelsOrDefault(LABEL, "").split(",")) {
+            List<PortConfig> range = parse(text);
+            if (range.size() > 1) {
+                keepOne(selected, range, Math.floorMod(task.getSlot() - 1, range.size()), used);
+            }
+        }
+        return selected;
+    }
+
+    private static void keepOne(List<PortConfig> ports, List<PortConfig> range, int preferred, Set<Port> used) {
+        PortConfig first = range.get(0);
+        int lowest = first.getPublishedPort();
+        int chosen = IntStream.range(0, range.size())
+                .map(step -> lowest + (preferred + step) % range.size())
+                .filter(number -> !used.contains(new Port(first.getProtocol(), number)))
+                .findFirst()
+                .orElse(lowest + preferred);
+        ports.removeIf(port -> port.getPublishMode() == PublishMode.HOST
+                && port.getProtocol() == first.getProtocol()
+                && port.getTargetPort() == first.getTargetPort()
+                && port.getPublishedPort() >= lowest
+                && port.getPublishedPort() < lowest + range.size()
+                && port.getPublishedPort() != chosen);
+    }
+
+    private static boolean isActive(Task task) {
+        return task.getDesiredState().getNumber() <= TaskState.RUNNING_VALUE
+                && task.getStatus().getState().getNumber() <= TaskState.RUNNING_VALUE;
+    }
+
+    /** Users can set any label, and an invalid one must not stop the allocator. */
+    private static List<PortConfig> parse(String text) {
+        try {
+            return PortMapping.parse(text);
+        } catch (ValueException e) {
+            return List.of();
+        }
+    }
+}
