@@ -108,7 +108,7 @@ class TaskContainersTest {
         Logs logs = (reference, query, lines, warnings) -> lines.accept(LogMessage.newBuilder()
                 .setStream(LogStream.LOG_STREAM_STDERR)
                 .setData(ByteString.copyFromUtf8(
-                        "the last " + query.tail() + " of " + reference + " to " + query.until()))
+                        "the last " + query.tail() + " of " + reference + " to " + query.until() + "\n"))
                 .build());
         Map<String, Object> parts = Map.of(
                 "tasks",
