@@ -144,7 +144,8 @@ final class Notices {
         }
         NamedService.Builder named = NamedService.newBuilder()
                 .setId(service.getId())
-                .setName(service.getSpec().getAnnotations().getName());
+                .setName(service.getSpec().getAnnotations().getName())
+                .setStack(service.getSpec().getAnnotations().getLabelsOrDefault("com.docker.stack.namespace", ""));
         for (PortConfig port : service.getEndpoint().getPortsList()) {
             if (port.getPublishMode() == PublishMode.INGRESS) {
                 named.addPorts(port);

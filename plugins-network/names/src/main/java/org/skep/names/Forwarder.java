@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -48,8 +49,11 @@ final class Forwarder implements AutoCloseable {
         this.ourselves = ourselves;
     }
 
+    /** @param source the local address to send from; empty for any */
+    record Server(InetAddress address, Optional<InetAddress> source) {}
+
     /** @return an answer with the query's ID; fails if no server has one */
-    CompletionStage<Message> forward(Message query, List<String> servers) {
+    CompletionStage<Message> forward(Message query, List<Server> servers) {
         if (!free.tryAcquire()) {
             return CompletableFuture.failedFuture(new IllegalStateException("too many questions at once"));
         }
@@ -104,16 +108,26 @@ final class Forwarder implements AutoCloseable {
         return code != Rcode.SERVFAIL && code != Rcode.REFUSED;
     }
 
-    private List<SimpleResolver> resolvers(List<String> servers) {
-        List<SimpleResolver> resolvers = new ArrayList<>();
-        for (String server : servers) {
+    /** Skips text that is not an address. */
+    static List<InetAddress> addresses(List<String> literals) {
+        List<InetAddress> addresses = new ArrayList<>();
+        for (String literal : literals) {
             try {
-                InetAddress address = address(server);
-                if (!ourselves.test(address)) {
-                    resolvers.add(new SimpleResolver(new InetSocketAddress(address, port)));
-                }
+                addresses.add(address(literal));
             } catch (UnknownHostException e) {
-                LOG.warn("'{}' is not the address of a name server", server);
+                LOG.warn("'{}' is not the address of a name server", literal);
+            }
+        }
+        return addresses;
+    }
+
+    private List<SimpleResolver> resolvers(List<Server> servers) {
+        List<SimpleResolver> resolvers = new ArrayList<>();
+        for (Server server : servers) {
+            if (!ourselves.test(server.address())) {
+                SimpleResolver resolver = new SimpleResolver(new InetSocketAddress(server.address(), port));
+                server.source().ifPresent(resolver::setLocalAddress);
+                resolvers.add(resolver);
             }
         }
         resolvers.forEach(resolver -> resolver.setTimeout(PATIENCE.dividedBy(resolvers.size())));

@@ -26,6 +26,9 @@ final class NetworkNames {
     /** By name, in lower case. */
     private final Map<String, Set<InetAddress>> addresses = new HashMap<>();
 
+    /** The names of services again, by stack. */
+    private final Map<String, Map<String, Set<InetAddress>>> stacks = new HashMap<>();
+
     private final Map<InetAddress, String> names = new HashMap<>();
 
     NetworkNames(NetworkMap map, SwarmNetwork network) {
@@ -63,7 +66,10 @@ final class NetworkNames {
             Set<InetAddress> virtual = addresses(place);
             Set<String> called = new LinkedHashSet<>(place.aliases());
             called.add(service.name());
+            Map<String, Set<InetAddress>> stack = stacks.computeIfAbsent(service.stack(), key -> new HashMap<>());
             for (String name : called) {
+                add(stack, name, virtual.isEmpty() ? all : virtual);
+                add(stack, "tasks." + name, all);
                 add(services, name, virtual.isEmpty() ? all : virtual);
                 add(services, "tasks." + name, all);
             }
@@ -88,6 +94,17 @@ final class NetworkNames {
         return network.ingress();
     }
 
+    boolean internal() {
+        return network.description().internal();
+    }
+
+    /** Whether the address is in this host's range for standalone containers. */
+    boolean isForContainers(InetAddress address) {
+        return Cidr.parse(network.containerRange())
+                .filter(range -> range.sameNetwork(address))
+                .isPresent();
+    }
+
     boolean contains(InetAddress address) {
         return ranges.stream().anyMatch(own -> own.sameNetwork(address));
     }
@@ -98,6 +115,13 @@ final class NetworkNames {
      */
     Optional<Collection<InetAddress>> addresses(String name) {
         return Optional.ofNullable(addresses.get(name));
+    }
+
+    /** As {@link #addresses(String)}, among the services of one stack. */
+    Optional<Collection<InetAddress>> addresses(String stack, String name) {
+        return stack.isEmpty()
+                ? Optional.empty()
+                : Optional.ofNullable(stacks.getOrDefault(stack, Map.of()).get(name));
     }
 
     /** The name of the task or service with that address. */

@@ -35,9 +35,19 @@ final class QueryHandler {
     private final SwarmNetworks networks;
     private final HostNameServers hostNameServers;
     private final Forwarder forwarder;
+    private final MapWaiter waiter;
+    private final InetAddress local;
     private SwarmNames names;
 
-    QueryHandler(SwarmNetworks networks, HostNameServers hostNameServers, Forwarder forwarder) {
+    /** @param local the address at which the queries arrive */
+    QueryHandler(
+            SwarmNetworks networks,
+            HostNameServers hostNameServers,
+            Forwarder forwarder,
+            MapWaiter waiter,
+            InetAddress local) {
+        this.waiter = waiter;
+        this.local = local;
         this.networks = networks;
         this.hostNameServers = hostNameServers;
         this.forwarder = forwarder;
@@ -46,6 +56,15 @@ final class QueryHandler {
 
     /** @param query with exactly one question */
     CompletionStage<Message> answer(InetAddress asker, Message query) {
+        return waiter.until(() -> !names().mayResolveSoon(asker, name(query)))
+                .thenCompose(ready -> answerNow(asker, query));
+    }
+
+    private static String name(Message query) {
+        return query.getQuestion().getName().toString(true).toLowerCase(Locale.ROOT);
+    }
+
+    private CompletionStage<Message> answerNow(InetAddress asker, Message query) {
         Sight sight = names().from(asker);
         if (sight.networks().isEmpty()) {
             return CompletableFuture.completedFuture(reply(query, Rcode.REFUSED));
@@ -61,7 +80,21 @@ final class QueryHandler {
             // Its own host's name server, which is away, may know the name.
             return CompletableFuture.completedFuture(reply(query, Rcode.SERVFAIL));
         }
-        return forwarder.forward(query, sight.nameServers().isEmpty() ? hostNameServers.now() : sight.nameServers());
+        return forwarder.forward(query, upstream(sight));
+    }
+
+    private List<Forwarder.Server> upstream(Sight sight) {
+        boolean ownServers = !sight.nameServers().isEmpty();
+        List<Forwarder.Server> servers = new ArrayList<>();
+        for (InetAddress address : Forwarder.addresses(ownServers ? sight.nameServers() : hostNameServers.now())) {
+            if (ownServers && sight.nameOf(address).isPresent()) {
+                // The host reaches a task or service only from the address that the driver chose for this server.
+                servers.add(new Forwarder.Server(address, Optional.of(local)));
+            } else if (!sight.isInternal()) {
+                servers.add(new Forwarder.Server(address, Optional.empty()));
+            }
+        }
+        return servers;
     }
 
     static Message reply(Message query, int code) {
@@ -87,8 +120,7 @@ final class QueryHandler {
 
     /** A name without an address of the wanted kind exists all the same: musl takes NXDOMAIN for the end of both kinds. */
     private static Optional<Message> forward(Sight sight, Message query) {
-        Name name = query.getQuestion().getName();
-        return sight.addresses(name.toString(true).toLowerCase(Locale.ROOT)).map(addresses -> {
+        return sight.addresses(name(query)).map(addresses -> {
             Message reply = reply(query, Rcode.NOERROR);
             reply.getHeader().setFlag(Flags.AA);
             records(query.getQuestion(), addresses).forEach(record -> reply.addRecord(record, Section.ANSWER));

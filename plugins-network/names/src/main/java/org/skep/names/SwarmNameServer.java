@@ -27,7 +27,9 @@ public final class SwarmNameServer implements NameServer {
 
     private final int port;
     private final Forwarder forwarder;
-    private final Responder responder;
+    private final SwarmNetworks networks;
+    private final HostNameServers hostNameServers;
+    private final MapWaiter waiter;
     private final Map<InetAddress, Doors> open = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "names");
@@ -44,36 +46,54 @@ public final class SwarmNameServer implements NameServer {
     SwarmNameServer(SwarmNetworks networks, int port, Path resolvConf) {
         this.port = port;
         this.forwarder = new Forwarder(port, open::containsKey);
-        this.responder = new Responder(new QueryHandler(networks, new HostNameServers(resolvConf), forwarder));
+        this.networks = networks;
+        this.hostNameServers = new HostNameServers(resolvConf);
+        this.waiter = new MapWaiter(networks);
     }
 
     @Override
     public Listening listen(InetAddress address) {
-        Doors doors = doors(address);
+        return listen(address, port);
+    }
+
+    @Override
+    public Listening listen(InetAddress address, int preferredPort) {
+        Doors doors = doors(address, preferredPort);
         open.put(address, doors);
         doors.open();
-        return () -> {
-            open.remove(address, doors);
-            doors.close();
+        return new Listening() {
+            @Override
+            public int port() {
+                return preferredPort;
+            }
+
+            @Override
+            public void close() {
+                open.remove(address, doors);
+                doors.close();
+            }
         };
     }
 
     @Deactivate
     void close() throws InterruptedException {
         open.values().forEach(Doors::close);
+        waiter.close();
         forwarder.close();
         threads.shutdownNow();
         threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
     }
 
-    private Doors doors(InetAddress address) {
+    private Doors doors(InetAddress address, int listenPort) {
+        Responder responder = new Responder(new QueryHandler(networks, hostNameServers, forwarder, waiter, address));
         try {
-            return new Doors(new InetSocketAddress(address, port), responder, threads);
+            return new Doors(new InetSocketAddress(address, listenPort), responder, threads);
         } catch (IOException e) {
             throw SkepException.resource(
                     "NAME_SERVER_PORT",
-                    "cannot answer for names at " + address.getHostAddress() + " port " + port + ": " + IoReasons.of(e),
-                    "let other name servers of this host listen at their own addresses only",
+                    "cannot answer for names at " + address.getHostAddress() + " port " + listenPort + ": "
+                            + IoReasons.of(e),
+                    "stop the program that uses this port (\"ss -lnptu\" names it)",
                     e);
         }
     }

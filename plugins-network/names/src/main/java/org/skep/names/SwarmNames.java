@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.NetworkMap.Attachment;
+import org.skep.api.network.NetworkMap.Service;
 import org.skep.api.network.NetworkMap.Task;
 
 /** The names of one {@link NetworkMap}, and who sees which. */
@@ -35,6 +36,17 @@ final class SwarmNames {
         return map == other;
     }
 
+    /**
+     * Whether the asker is a new standalone container whose other networks are not known yet, and one of those networks could
+     * have the name.
+     */
+    boolean mayResolveSoon(InetAddress asker, String name) {
+        return !tasks.containsKey(asker)
+                && networks.stream().anyMatch(network -> network.isForContainers(asker))
+                && from(asker).addresses(name).isEmpty()
+                && new Sight(networks, true, List.of(), "").addresses(name).isPresent();
+    }
+
     /** What is seen from an address: nothing, if it is on none of the networks. */
     Sight from(InetAddress asker) {
         Task task = tasks.get(asker);
@@ -42,10 +54,15 @@ final class SwarmNames {
             List<NetworkNames> seen = networks.stream()
                     .filter(network -> task.networks().containsKey(network.id()))
                     .toList();
-            return new Sight(seen, seen.size() == task.networks().size(), task.nameServers());
+            Service service = map.services().get(task.serviceId());
+            return new Sight(
+                    seen,
+                    seen.size() == task.networks().size(),
+                    task.nameServers(),
+                    service == null ? "" : service.stack());
         }
         // A container that joined by itself, or this host.
         return new Sight(
-                networks.stream().filter(network -> network.contains(asker)).toList(), true, List.of());
+                networks.stream().filter(network -> network.contains(asker)).toList(), true, List.of(), "");
     }
 }

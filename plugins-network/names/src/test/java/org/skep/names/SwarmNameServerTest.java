@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -160,6 +161,59 @@ class SwarmNameServerTest {
         assertThat(addresses(ask("db"))).containsExactly("192.0.2.1");
         assertThat(addresses(askFrom("127.1.2.21", "db"))).containsExactly("127.1.2.21");
         assertThat(askFrom("127.0.0.1", "db").getRcode()).isEqualTo(Rcode.REFUSED);
+    }
+
+    /** The other stack's service is on the network whose name comes first. */
+    @Test
+    void aShortNameMeansTheServiceOfTheCallersStack() throws IOException {
+        networks.put(new Service("asker-id", "shop_app", Map.of(), List.of(), "shop"));
+        networks.put(task("asker", "asker-id", Map.of("front", ASKER + "/24", "back", "127.1.2.11/24"), List.of()));
+        networks.put(new Service("a", "alpha_db", Map.of("back", alias("127.1.2.2/24", "db")), List.of(), "alpha"));
+        assertThat(addresses(ask("db"))).containsExactly("127.1.2.2");
+
+        networks.put(new Service("s", "shop_db", Map.of("front", alias("127.1.1.3/24", "db")), List.of(), "shop"));
+        assertThat(addresses(ask("db"))).containsExactly("127.1.1.3");
+        assertThat(addresses(ask("alpha_db"))).containsExactly("127.1.2.2");
+
+        networks.put(new Service("s", "shop_db", Map.of("back", alias("127.1.2.3/24", "db")), List.of(), "shop"));
+        assertThat(addresses(ask("db"))).containsExactly("127.1.2.3");
+        assertThat(addresses(ask("db.back"))).containsExactly("127.1.2.3");
+    }
+
+    @Test
+    void queriesFromInternalNetworksAreNotForwarded() throws IOException {
+        NetworkDescription internal =
+                new NetworkDescription("front", "front", Map.of(), Map.of(), List.of(), true, false);
+        networks.put(new SwarmNetwork(internal, false, "127.1.1.1/24", 4789));
+        service("web", Optional.of("127.1.1.2/24"));
+        assertThat(addresses(ask("web"))).containsExactly("127.1.1.2");
+        assertThat(ask("example.org").getRcode()).isEqualTo(Rcode.SERVFAIL);
+
+        networks.put(task("asker", "asker-id", Map.of("front", ASKER + "/24"), List.of(OTHER)));
+        assertThat(ask("example.org").getRcode()).as("with --dns").isEqualTo(Rcode.SERVFAIL);
+
+        networks.put(task("asker", "asker-id", Map.of("front", ASKER + "/24", "back", "127.1.2.11/24"), List.of()));
+        assertThat(addresses(ask("example.org"))).as("with a second network").containsExactly("192.0.2.1");
+    }
+
+    @Test
+    void aNewContainerGetsItsAnswerOnceItsOtherNetworksAreKnown() throws IOException {
+        NetworkDescription front = networks.now().networks().get("front").description();
+        networks.put(new SwarmNetwork(front, false, "127.1.1.1/24", 4789, "127.1.1.64/28"));
+        networks.put(new Service("w", "web", Map.of("back", alias("127.1.2.2/24", "www")), List.of()));
+        try (MapWaiter waiter = new MapWaiter(networks);
+                Forwarder forwarder = new Forwarder(other.port(), address -> false)) {
+            CompletableFuture<Message> answer = new QueryHandler(
+                            networks, new HostNameServers(resolvConf), forwarder, waiter, address(HOST))
+                    .answer(address("127.1.1.65"), query("web"))
+                    .toCompletableFuture();
+            networks.put(task("", "1", Map.of("front", "127.1.1.65/24", "back", "127.1.2.65/24"), List.of()));
+            assertThat(addresses(answer.join())).containsExactly("127.1.2.2");
+        }
+    }
+
+    private static Attachment alias(String address, String alias) {
+        return new Attachment(Optional.of(address), List.of(alias));
     }
 
     @Test

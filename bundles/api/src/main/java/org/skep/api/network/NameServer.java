@@ -16,8 +16,21 @@ public interface NameServer {
      */
     Listening listen(InetAddress address);
 
+    /**
+     * As {@link #listen(InetAddress)}, on another port, so that port 53 stays free for other programs. The driver redirects
+     * queries to the port that {@link Listening#port} returns. The default implementation listens on port 53.
+     */
+    default Listening listen(InetAddress address, int preferredPort) {
+        return listen(address);
+    }
+
     /** Ends the answers at one address. */
     interface Listening extends AutoCloseable {
+        /** The port on which the server receives queries. */
+        default int port() {
+            return 53;
+        }
+
         @Override
         void close();
     }

@@ -110,8 +110,16 @@ public record NetworkMap(
      *
      * @param networks by ID; an attachment without address has no virtual one, and its tasks answer for it
      * @param ports published on every host
+     * @param stack the name of its stack or compose project; empty if it has none
      */
-    public record Service(String id, String name, Map<String, Attachment> networks, List<PublishedPort> ports) {
+    public record Service(
+            String id, String name, Map<String, Attachment> networks, List<PublishedPort> ports, String stack) {
+
+        /** A service that belongs to no stack. */
+        public Service(String id, String name, Map<String, Attachment> networks, List<PublishedPort> ports) {
+            this(id, name, networks, ports, "");
+        }
+
         public Service {
             networks = Map.copyOf(networks);
             ports = List.copyOf(ports);

@@ -51,7 +51,8 @@ public final class HostPortRanges {
                 .flatMap(other -> PublishedPorts.onHost(other.getEndpoint().getPortsList()).stream())
                 .forEach(hostPort -> used.add(hostPort.port()));
         List<PortConfig> selected = new ArrayList<>(ports);
-        for (String text : task.getServiceAnnotations().getLabelsOrDefault(LABEL, "").split(",")) {
+        for (String text :
+                task.getServiceAnnotations().getLabelsOrDefault(LABEL, "").split(",")) {
             List<PortConfig> range = parse(text);
             if (range.size() > 1) {
                 keepOne(selected, range, Math.floorMod(task.getSlot() - 1, range.size()), used);
