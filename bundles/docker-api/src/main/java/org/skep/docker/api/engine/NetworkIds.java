@@ -1,5 +1,6 @@
 package org.skep.docker.api.engine;
 
+import java.util.Optional;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -14,8 +15,12 @@ import org.skep.docker.api.swarm.NetworkCalls;
  * in swarm mode.
  *
  * @param swarms the swarm's IDs by those of the engine
+ * @param nameServers this host's address on each overlay network, by the engine's name and ID for the network
  */
-record NetworkIds(Map<String, String> swarms) {
+record NetworkIds(Map<String, String> swarms, Map<String, String> nameServers) {
+
+    /** Only the overlay driver sets this label. */
+    private static final String OVERLAY_LABEL = "org.skep.vni";
 
     /** What names networks, and has short answers. */
     private static final Pattern CONCERNED =
@@ -24,15 +29,35 @@ record NetworkIds(Map<String, String> swarms) {
     /** Those that matter for a request. */
     static NetworkIds of(EngineRequest request, OwnEngine engine) {
         Map<String, String> swarms = new HashMap<>();
+        Map<String, String> nameServers = new HashMap<>();
         if (CONCERNED.matcher(request.toString()).matches()) {
             String parts = Filters.encode(Map.of("label", List.of(NetworkCalls.PART)));
             for (Map<String, Object> network : engine.list("/networks?filters=" + parts)) {
                 if (network.get("Labels") instanceof Map<?, ?> labels) {
                     swarms.put(String.valueOf(network.get("Id")), String.valueOf(labels.get(NetworkCalls.PART)));
+                    if (labels.containsKey(OVERLAY_LABEL)) {
+                        gateway(network).ifPresent(address -> {
+                            nameServers.put(String.valueOf(network.get("Id")), address);
+                            nameServers.put(String.valueOf(network.get("Name")), address);
+                        });
+                    }
                 }
             }
         }
-        return new NetworkIds(swarms);
+        return new NetworkIds(swarms, nameServers);
+    }
+
+    private static Optional<String> gateway(Map<String, Object> network) {
+        if (network.get("IPAM") instanceof Map<?, ?> ipam && ipam.get("Config") instanceof List<?> pools) {
+            for (Object entry : pools) {
+                if (entry instanceof Map<?, ?> pool
+                        && pool.get("Gateway") instanceof String address
+                        && !address.contains(":")) {
+                    return Optional.of(address);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     boolean isEmpty() {

@@ -1,5 +1,8 @@
 package org.skep.docker.api.engine;
 
+import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.List;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.skep.api.SkepException;
@@ -36,11 +39,30 @@ record NewContainer(NetworkIds networks, ApiVersion asked, ApiVersion known) {
             object(endpoints).forEach((network, endpoint) -> renamed.put(networks.ofEngine(network), endpoint));
             object(wanted.get("NetworkingConfig").orElseThrow()).put(ENDPOINTS, renamed);
         });
+        wanted.get("HostConfig").ifPresent(host -> addNameServer(wanted, host));
         if (older) {
             refuse(wanted);
             keepHardwareAddress(wanted);
         }
         return wanted.value().equals(JsonReader.read(json).value()) ? json : Call.bytes(wanted.value());
+    }
+
+    /**
+     * Since version 28, the engine sends a container's queries from the host's namespace unless the container has DNS servers
+     * configured. Skep's DNS server would never receive them.
+     */
+    private void addNameServer(JsonValue wanted, JsonValue host) {
+        if (host.get("Dns").filter(servers -> !servers.isEmpty()).isPresent()) {
+            return;
+        }
+        Stream.concat(
+                        host.get("NetworkMode").map(JsonValue::text).stream(),
+                        wanted.at("NetworkingConfig." + ENDPOINTS).stream()
+                                .flatMap(endpoints -> object(endpoints).keySet().stream()))
+                .map(networks.nameServers()::get)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .ifPresent(address -> object(host).put("Dns", List.of(address)));
     }
 
     @SuppressWarnings("unchecked")
