@@ -214,7 +214,8 @@ final class TaskDescriptions {
                         record.getNetworkNamesOrThrow(network.getId()),
                         network.getSpansSwarm() ? List.of() : aliases(attachment, record.getTask(), taskName),
                         attachment.getAddressesList(),
-                        network.getSpec().getIngress()));
+                        network.getSpec().getIngress(),
+ attachment.getDriverAttachmentOptsMap()));
             }
         }
         return connections;

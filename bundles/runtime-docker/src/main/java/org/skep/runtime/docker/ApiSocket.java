@@ -14,7 +14,11 @@ import org.skep.api.runtime.TaskMount;
  *
  * @param engine its socket; empty if tasks get what they ask for
  */
-record ApiSocket(Optional<Path> engine, Path api) {
+record ApiSocket(Optional<Path> engine, Path api, SocketRelay relay) {
+
+    ApiSocket(Optional<Path> engine, Path api) {
+        this(engine, api, new SocketRelay(api.resolveSibling("tasks.sock"), api));
+    }
 
     static final ApiSocket NONE = new ApiSocket(Optional.empty(), Path.of(""));
 
@@ -32,7 +36,7 @@ record ApiSocket(Optional<Path> engine, Path api) {
         return mount.type() == TaskMount.Type.BIND && isEngine(mount.source()) && Files.exists(api)
                 ? new TaskMount(
                         TaskMount.Type.BIND,
-                        api.toString(),
+                        (relay.start() ? relay.socket() : api).toString(),
                         mount.target(),
                         mount.readOnly(),
                         mount.propagation(),
@@ -50,8 +54,10 @@ record ApiSocket(Optional<Path> engine, Path api) {
         }
     }
 
-    /** Whether a container from before this start has it: a mount stays with the file that it was made of, which is gone. */
+    /** Whether a container that started before this daemon has mounted a socket on which no process listens any more. */
     boolean isLostTo(ContainerRecord container) {
-        return engine.isPresent() && container.hasMounted(api.toString());
+        return engine.isPresent()
+                && (container.hasMounted(api.toString())
+                        || container.hasMounted(relay.socket().toString()) && !relay.hasRunSince(container.startedAt()));
     }
 }

@@ -85,6 +85,9 @@ final class ContainerLife {
     /** Why this driver ends the task; empty if it does not. */
     private volatile String verdict = "";
 
+    /** Why Skep itself has stopped the task; empty if it has not. */
+    private volatile String replacedBecause = "";
+
     /**
      * @param looks for requests that are answered at once
      * @param endings for those that wait for a container to end
@@ -186,8 +189,8 @@ final class ContainerLife {
     }
 
     /** It has to end, and not by its own fault: as when others stop it. */
-    void giveWay(Work end) {
-        signalled = Optional.of(Instant.now());
+    void giveWay(String reason, Work end) {
+        replacedBecause = reason;
         inBackground(endings, end);
     }
 
@@ -403,7 +406,7 @@ final class ContainerLife {
         if (!last.runtimeId().isEmpty()) {
             status = new TaskRuntimeStatus(last.runtimeId(), 0, List.of());
         }
-        exit.complete(how);
+        exit.complete(replacedBecause.isEmpty() ? how : new TaskExit(how.code(), replacedBecause, true));
     }
 
     /** What fails here is done again when the engine is back. */

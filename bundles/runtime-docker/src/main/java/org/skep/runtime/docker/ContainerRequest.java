@@ -1,5 +1,8 @@
 package org.skep.runtime.docker;
 
+import com.github.dockerjava.core.DockerClientConfig;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.ContainerNetwork;
@@ -34,7 +37,7 @@ final class ContainerRequest {
     private static final String START_INTERVAL_API = "1.44";
 
     private final TaskDescription task;
-    private final HostConfig host;
+    private final UnaryOperator<TaskMount> mounts;
 
     /** @throws SkepException if the engine has no words for it */
     ContainerRequest(TaskDescription task) {
@@ -50,20 +53,36 @@ final class ContainerRequest {
         if (task.container().image().isEmpty()) {
             throw SkepException.user("IMAGE_MISSING", "task " + task.name() + " has no image", "");
         }
-        host = new HostRequest(task, mounts).build();
+        this.mounts = mounts;
+        // Refuses unsupported settings early. Mounts are resolved later, and only for a container that is created.
+        new HostRequest(task).build();
     }
 
-    /** Creates the container, on the first of its networks. */
-    CreateContainerCmd create(DockerClient client) {
+    /**
+     * The body of the request that creates the container.
+     *
+     * @param networks those of the task's networks that the container joins at once
+     */
+    JsonNode body(DockerClient client, List<NetworkConnection> networks) {
+        ObjectNode body = DockerClientConfig.getDefaultObjectMapper().valueToTree(command(client));
+        ObjectNode endpoints = body.putObject("NetworkingConfig").putObject("EndpointsConfig");
+        networks.forEach(network -> endpoints.set(network.runtimeName(), new EndpointRequest(network).json()));
+        if (networks.size() == 1) {
+            // Engines before 25.0 read the address only here.
+            new EndpointRequest(networks.get(0)).macAddress().ifPresent(address -> body.put("MacAddress", address));
+        }
+        return body;
+    }
+
+    private CreateContainerCmd command(DockerClient client) {
         ContainerConfig container = task.container();
         CreateContainerCmd command = client.createContainerCmd(container.image())
-                .withName(task.name())
                 .withLabels(labels())
                 .withEnv(container.env())
                 .withTty(container.tty())
                 .withStdinOpen(container.openStdin())
                 .withStdInOnce(attended())
-                .withHostConfig(host);
+                .withHostConfig(new HostRequest(task, mounts).build());
         if (!container.command().isEmpty()) {
             // With an empty word, an engine would not take the image's arguments either.
             command.withEntrypoint(container.program());
@@ -88,64 +107,14 @@ final class ContainerRequest {
             command.withExposedPorts(
                     task.ports().stream().map(ContainerRequest::exposed).toList());
         }
-        if (!task.networks().isEmpty()) {
-            connect(command, task.networks().get(0));
-        }
         return command;
     }
 
-    /** The other networks: engines take one at creation. */
-    Map<String, ContainerNetwork> moreNetworks() {
-        return networks(task.networks().stream().skip(1));
-    }
-
-    /** For a container that was made for another task. */
-    Map<String, ContainerNetwork> allNetworks() {
-        return networks(
-                task.networks().stream().filter(network -> !PredefinedNetworks.NAMES.contains(network.runtimeName())));
-    }
-
-    private Map<String, ContainerNetwork> networks(Stream<NetworkConnection> wanted) {
-        Map<String, ContainerNetwork> more = new HashMap<>();
-        wanted.forEach(network -> {
-            ContainerNetwork endpoint = new Endpoint(priority(network)).withAliases(network.aliases());
-            ContainerNetwork.Ipam addresses = new ContainerNetwork.Ipam();
-            for (String address : network.addresses()) {
-                if (address.contains(":")) {
-                    addresses.withIpv6Address(bare(address));
-                } else {
-                    addresses.withIpv4Address(bare(address));
-                    endpoint.withMacAddress(hardwareAddress(address));
-                }
-            }
-            more.put(
-                    network.runtimeName(),
-                    endpoint.withIpamConfig(network.addresses().isEmpty() ? null : addresses));
-        });
-        return more;
-    }
-
-    /** The first network has 0: the client library cannot give it another one. */
-    private int priority(NetworkConnection network) {
-        if (network.wayOut()) {
-            return 1;
-        }
-        return task.networks().get(0).wayOut() ? -1 : 0;
-    }
-
-    /** With what the client library has no word for. */
-    private static final class Endpoint extends ContainerNetwork {
-        private final int priority;
-
-        /** @param priority as the task's way out; engines before 28.0 take the network whose name comes first */
-        Endpoint(int priority) {
-            this.priority = priority;
-        }
-
-        @Override
-        public Map<String, Object> getRawValues() {
-            return priority == 0 ? Map.of() : Map.of("GwPriority", priority);
-        }
+    /** The task's networks without the predefined ones, on which containers have no settings. */
+    List<NetworkConnection> networks() {
+        return task.networks().stream()
+                .filter(network -> !PredefinedNetworks.NAMES.contains(network.runtimeName()))
+                .toList();
     }
 
     /** What older engines would ignore in silence. */
@@ -163,27 +132,6 @@ final class ContainerRequest {
 
     boolean attended() {
         return task.container().labels().containsKey(ContainerLabels.ATTENDED);
-    }
-
-    private void connect(CreateContainerCmd command, NetworkConnection network) {
-        if (PredefinedNetworks.NAMES.contains(network.runtimeName())) {
-            return; // there, containers have no names
-        }
-        command.withAliases(network.aliases());
-        for (String address : network.addresses()) {
-            if (address.contains(":")) {
-                command.withIpv6Address(bare(address));
-            } else {
-                command.withIpv4Address(bare(address)).withMacAddress(hardwareAddress(address));
-            }
-        }
-    }
-
-    /** Engines did so until 28.0, and other hosts count on it. */
-    private static String hardwareAddress(String ipv4) {
-        return Arrays.stream(bare(ipv4).split("\\."))
-                .map(part -> String.format("%02x", Integer.parseInt(part)))
-                .collect(Collectors.joining(":", "02:42:", ""));
     }
 
     private Map<String, String> labels() {
@@ -222,9 +170,5 @@ final class ContainerRequest {
         return new Ports.Binding(
                 port.address().isEmpty() ? null : port.address(),
                 port.published() == 0 ? null : Integer.toString(port.published()));
-    }
-
-    private static String bare(String cidr) {
-        return cidr.replaceFirst("/.*", "");
     }
 }

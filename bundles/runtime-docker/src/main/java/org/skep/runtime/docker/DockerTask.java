@@ -1,5 +1,12 @@
 package org.skep.runtime.docker;
 
+import org.skep.api.runtime.NetworkConnection;
+import java.util.stream.Collectors;
+import java.nio.charset.StandardCharsets;
+import java.net.URLEncoder;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.command.CreateContainerResponse;
 import com.github.dockerjava.api.command.TopContainerResponse;
 import com.github.dockerjava.api.exception.ConflictException;
@@ -53,7 +60,10 @@ final class DockerTask implements TaskController {
     /** Ports are "discarded", too, where they are the host's own anyway. */
     private static final Pattern LIMIT_DROPPED = Pattern.compile("(?i)\\blimit.*\\bdiscarded\\b");
 
-    /** The client library knows no newer place for that of the first network. */
+    /** Engine 25.0. */
+    private static final String SEVERAL_NETWORKS_API = "1.44";
+
+    /** Newer engines warn of a field that older engines need. */
     private static final String HARDWARE_ADDRESS = "MacAddress field is now deprecated";
 
     private final TaskDescription task;
@@ -160,7 +170,7 @@ final class DockerTask implements TaskController {
                         .withForce(true)
                         .exec());
             }
-            connect(id, request.allNetworks());
+            connect(id, request.networks());
             inherited = true;
             life.made(id);
             return true;
@@ -204,29 +214,33 @@ final class DockerTask implements TaskController {
         events.watch(life);
     }
 
+    /** Engine 28 applies the MAC address of an endpoint only at creation. Engines before 25.0 accept only one network there. */
     private void create() throws InterruptedException {
-        CreateContainerResponse made =
-                engine.ask(client -> request.create(client).exec());
-        String id = made.getId();
-        heed(id, made.getWarnings());
-        connect(id, request.moreNetworks());
+        boolean allAtOnce = engine.speaks(SEVERAL_NETWORKS_API);
+        Map<Boolean, List<NetworkConnection>> atCreation = request.networks().stream()
+                .collect(Collectors.partitioningBy(
+                        network -> allAtOnce || network.equals(task.networks().get(0))));
+        String path = "/containers/create?name=" + URLEncoder.encode(task.name(), StandardCharsets.UTF_8);
+        JsonNode made = engine.ask(client -> engine.raw().post(path, request.body(client, atCreation.get(true))));
+        String id = made.path("Id").asText();
+        heed(id, made.path("Warnings"));
+        connect(id, atCreation.get(false));
         life.made(id);
     }
 
-    private void connect(String id, Map<String, ContainerNetwork> networks) throws InterruptedException {
-        for (var network : networks.entrySet()) {
-            engine.ask(client -> client.connectToNetworkCmd()
-                    .withContainerId(id)
-                    .withNetworkId(network.getKey())
-                    .withContainerNetwork(network.getValue())
-                    .exec());
+    private void connect(String id, List<NetworkConnection> networks) throws InterruptedException {
+        for (NetworkConnection network : networks) {
+            ObjectNode body = JsonNodeFactory.instance.objectNode().put("Container", id);
+            body.set("EndpointConfig", new EndpointRequest(network).json());
+            String path = "/networks/" + URLEncoder.encode(network.runtimeName(), StandardCharsets.UTF_8) + "/connect";
+            engine.ask(client -> engine.raw().post(path, body));
         }
     }
 
     /** An engine whose kernel cannot hold a container to a limit drops the limit, and says so by the way. */
-    private void heed(String id, String[] warnings) {
-        for (String warning : warnings == null ? new String[0] : warnings) {
-            String line = EngineErrors.line(warning);
+    private void heed(String id, JsonNode warnings) {
+        for (JsonNode warning : warnings) {
+            String line = EngineErrors.line(warning.asText());
             if (LIMIT_DROPPED.matcher(line).find()) {
                 removeContainer(id);
                 throw SkepException.resource(
@@ -339,8 +353,8 @@ final class DockerTask implements TaskController {
         hear(container);
         life.adopted(container);
         if (api.isLostTo(container) && !container.hasEnded()) {
-            LOG.info("Task {} gives way to another one, which finds the API's new socket", task.name());
-            life.giveWay(() -> halt(container.id()));
+            LOG.info("Replacing task {}, because the API socket that it mounted is closed", task.name());
+            life.giveWay("it was replaced, because the API socket that it mounted was closed when skepd restarted", () -> halt(container.id()));
         } else {
             // It may have ended before anybody listened.
             life.checkUp(false);

@@ -95,6 +95,11 @@ final class Engine {
      */
     record Requirement(String api, String what) {}
 
+    /** Whether requests are made in this version of the API, or in a later one. */
+    boolean speaks(String api) throws InterruptedException {
+        return ask(ignored -> client.version().get()).isGreaterOrEqual(RemoteApiVersion.parseConfig(api));
+    }
+
     /** @throws SkepException if the engine is too old for one of them */
     void require(List<Requirement> requirements) throws InterruptedException {
         if (requirements.isEmpty()) {

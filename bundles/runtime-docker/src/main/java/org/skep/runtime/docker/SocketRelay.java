@@ -1,0 +1,81 @@
+package org.skep.runtime.docker;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A separate process that forwards connections to the API socket. A bind mount refers to one socket file, and a socket ends with
+ * the process that listens on it. So tasks mount the relay's socket, which stays while skepd restarts.
+ */
+final class SocketRelay {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SocketRelay.class);
+
+    private final Path socket;
+    private final Path api;
+
+    SocketRelay(Path socket, Path api) {
+        this.socket = socket;
+        this.api = api;
+    }
+
+    Path socket() {
+        return socket;
+    }
+
+    /** Starts the relay unless it runs. Returns false if it cannot be started, for example without Perl. */
+    synchronized boolean start() {
+        if (isListening()) {
+            return true;
+        }
+        try (InputStream script = SocketRelay.class.getResourceAsStream("socket-relay.pl")) {
+            String source = new String(script.readAllBytes(), StandardCharsets.UTF_8);
+            Process starter = new ProcessBuilder("perl", "-e", source, socket.toString(), api.toString())
+                    .redirectErrorStream(true)
+                    .start();
+            starter.getOutputStream().close();
+            String output = new String(starter.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (!isListening()) {
+                throw new IOException(output.strip());
+            }
+            return true;
+        } catch (IOException e) {
+            LOG.warn("Cannot start the relay for {}, so tasks that mount it are replaced when skepd restarts: {}", api, e.getMessage());
+            return false;
+        }
+    }
+
+    /** Whether the relay that runs now already ran at that time. */
+    synchronized boolean hasRunSince(Instant time) {
+        try {
+            return isListening() && !Files.getLastModifiedTime(socket).toInstant().isAfter(time);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** The relay exits within a second. */
+    synchronized void stop() {
+        try {
+            Files.deleteIfExists(socket);
+        } catch (IOException e) {
+            LOG.warn("Cannot delete {}, so its relay keeps running: {}", socket, e.toString());
+        }
+    }
+
+    private boolean isListening() {
+        try (SocketChannel probe = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            return probe.isConnected();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

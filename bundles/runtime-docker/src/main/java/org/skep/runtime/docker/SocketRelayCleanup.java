@@ -1,0 +1,26 @@
+package org.skep.runtime.docker;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.skep.api.node.Departure;
+import org.skep.api.node.NodeConfig;
+
+/** Stops the {@link SocketRelay} when the node leaves its swarm. */
+@Component
+public final class SocketRelayCleanup implements Departure {
+
+    private final ApiSocket api;
+
+    @Activate
+    public SocketRelayCleanup(@Reference NodeConfig config) {
+        api = ApiSocket.of(config);
+    }
+
+    @Override
+    public void depart() {
+        if (api.engine().isPresent()) {
+            api.relay().stop();
+        }
+    }
+}
