@@ -130,6 +130,24 @@ final class Attachments {
                 .findFirst();
     }
 
+    /**
+     * Asks the drivers whether a task that has just started is connected correctly.
+     *
+     * @throws SkepException with a driver's reason
+     */
+    void verify(WorkerTask record) throws InterruptedException {
+        List<NetworkDriver> used = record.getTask().getNetworksList().stream()
+                .map(NetworkAttachment::getNetwork)
+                .filter(network -> ensured(record, network.getId()))
+                .map(Attachments::driverName)
+                .distinct()
+                .flatMap(name -> drivers.network(name).stream())
+                .toList();
+        for (NetworkDriver driver : used) {
+            driver.verify(TaskDescriptions.of(record));
+        }
+    }
+
     /** The task has been started, or was found running. What a driver makes of that cannot harm it any more. */
     void connected(WorkerTask record) {
         for (NetworkAttachment attachment : record.getTask().getNetworksList()) {

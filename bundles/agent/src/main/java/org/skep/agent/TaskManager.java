@@ -1,5 +1,7 @@
 package org.skep.agent;
 
+import org.skep.api.runtime.RuntimeDriver;
+import org.skep.api.SkepException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -307,6 +309,7 @@ final class TaskManager {
                     // Reporting RUNNING now would stop the task that this one replaces, and start dependent services.
                     return new Outcome.Exited(exit.get());
                 }
+                verifyNetworks();
                 around.attachments().connected(record.content());
                 startedHere = true;
             }
@@ -329,6 +332,18 @@ final class TaskManager {
             case NONE, ACCEPT -> throw new IllegalStateException(act.toString());
         }
         return new Outcome.Done();
+    }
+
+    /** A failed task must not keep running. */
+    private void verifyNetworks() throws InterruptedException {
+        try {
+            around.attachments().verify(record.content());
+        } catch (SkepException e) {
+            if (!e.code().equals(RuntimeDriver.UNAVAILABLE)) {
+                runtime.controller().stop();
+            }
+            throw e;
+        }
     }
 
     /** What was never prepared has nothing to stop, and may be of a kind that the driver refuses. */

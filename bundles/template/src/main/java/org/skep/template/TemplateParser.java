@@ -76,7 +76,10 @@ final class TemplateParser {
     }
 
     private static void checkDepth(List<String> action) {
-        if (action.stream().filter(token -> token.equals("(") || token.equals("|")).count() > MAX_DEPTH) {
+        if (action.stream()
+                        .filter(token -> token.equals("(") || token.equals("|"))
+                        .count()
+                > MAX_DEPTH) {
             throw TemplateLexer.wrong("an action has more than " + MAX_DEPTH + " pipes and parentheses");
         }
     }

@@ -30,9 +30,39 @@ class MutatedTemplateTest {
             "{{index .Name 1}} {{slice .Name 1 2}} {{join (split .Name \"e\") \",\"}}",
             "{{pad (truncate (title .Name) 2) 1 1}} {{json .}} {{and 1 (not nil)}}");
     private static final List<String> TOKENS = List.of(
-            "{{", "}}", "(", ")", "|", "\"", "`", "\\", " ", "-", ".", "$", ",", ":=", "=", "%", "*", "[9]", "0", " -1 ",
-            " nil ", " . ", " .Nope ", " .Ports ", " eq ", " index ", " slice ", " printf ", "{{end}}", "{{else}}",
-            "{{range .}}", "\n", "\uD83D\uDE00");
+            "{{",
+            "}}",
+            "(",
+            ")",
+            "|",
+            "\"",
+            "`",
+            "\\",
+            " ",
+            "-",
+            ".",
+            "$",
+            ",",
+            ":=",
+            "=",
+            "%",
+            "*",
+            "[9]",
+            "0",
+            " -1 ",
+            " nil ",
+            " . ",
+            " .Nope ",
+            " .Ports ",
+            " eq ",
+            " index ",
+            " slice ",
+            " printf ",
+            "{{end}}",
+            "{{else}}",
+            "{{range .}}",
+            "\n",
+            "\uD83D\uDE00");
 
     @Test
     void mutatedTemplates() {
@@ -40,7 +70,9 @@ class MutatedTemplateTest {
         for (int run = 0; run < RUNS; run++) {
             String text = mutate(SEEDS.get(run % SEEDS.size()), random);
 
-            assertThatCode(() -> resultOrError(text)).as("run %d: %s", run, text).doesNotThrowAnyException();
+            assertThatCode(() -> resultOrError(text))
+                    .as("run %d: %s", run, text)
+                    .doesNotThrowAnyException();
             assertThat(resultOrError(TaskTemplates.escape(text))).isEqualTo(text);
         }
     }
@@ -60,11 +92,13 @@ class MutatedTemplateTest {
         int count = 100_000;
 
         assertThat(resultOrError("{{if 1}}".repeat(count))).contains("nested more than 100 deep");
-        assertThat(resultOrError("{{if 0}}" + "{{else if 0}}".repeat(count) + "{{end}}")).contains("nested more than 100 deep");
+        assertThat(resultOrError("{{if 0}}" + "{{else if 0}}".repeat(count) + "{{end}}"))
+                .contains("nested more than 100 deep");
         assertThat(resultOrError("{{" + "(".repeat(count) + "}}")).contains("pipes and parentheses");
         assertThat(resultOrError("{{1" + "|print".repeat(count) + "}}")).contains("pipes and parentheses");
         assertThat(resultOrError("{{.Labels" + ".x".repeat(count) + "}}")).isEqualTo("<no value>");
-        assertThat(resultOrError("{{range 8000000}}" + "{{$a := 1}}".repeat(count) + "{{end}}")).contains("too much text");
+        assertThat(resultOrError("{{range 8000000}}" + "{{$a := 1}}".repeat(count) + "{{end}}"))
+                .contains("too much text");
         assertThat(resultOrError("{{printf \"" + "%[1]s".repeat(count) + "\" \"" + "a".repeat(count) + "\"}}"))
                 .contains("too much text");
     }

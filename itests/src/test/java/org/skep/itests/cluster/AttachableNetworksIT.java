@@ -47,8 +47,13 @@ class AttachableNetworksIT {
         return docker(host, "run " + words).expectSuccess().strip();
     }
 
+    /** With Engine 28, only containers that are created through Skep's API use Skep's DNS server. */
+    private static Result runThroughApi(Host host, String words) {
+        return docker(host, "--host unix://" + host.state().resolve("docker.sock") + " run --rm " + words);
+    }
+
     private static boolean answers(Host from, String name) {
-        return docker(from, "run --rm --network front busybox wget -qO- http://" + name + "/")
+        return runThroughApi(from, "--network front busybox wget -qO- http://" + name + "/")
                 .out()
                 .startsWith("web v1 on ");
     }
@@ -72,11 +77,23 @@ class AttachableNetworksIT {
                         .skep("task exec " + task + " wget -qO- http://db/")
                         .expectSuccess())
                 .startsWith("web v1 on ");
+        assertThat(one.skep("info").out().contains("cannot resolve names on overlay networks"))
+                .as("a warning for a container that was created at the engine")
+                .isEqualTo(one.engine().majorVersion() >= 28);
         assertThat(swarm.skep("network inspect --verbose front")).contains("\"Name\": \"db\"");
         assertThat(client(two, "network inspect --verbose front")).contains("\"Name\": \"db\"", "\"Peers\"");
 
         docker(one, "rm -f db").expectSuccess();
         Swarm.eventually("its name is forgotten", () -> !answers(two, "db"));
+    }
+
+    @Test
+    void theFirstLookupFindsAServiceOnASecondNetwork() {
+        Host one = hosts.get(1);
+        swarm.skep("network create -d overlay --attachable aa");
+        Swarm.eventually("aa is on the host", () -> docker(one, "network inspect aa").status() == 0);
+        assertThat(runThroughApi(one, "--network aa --network front busybox wget -qO- http://web/").expectSuccess())
+                .startsWith("web v1 on ");
     }
 
     @Test
@@ -116,7 +133,7 @@ class AttachableNetworksIT {
     }
 
     private static boolean pings(Host from, String name) {
-        return docker(from, "run --rm --network dual busybox ping -6 -c 1 -W 5 " + name)
+        return runThroughApi(from, "--network dual busybox ping -6 -c 1 -W 5 " + name)
                         .status()
                 == 0;
     }
@@ -134,7 +151,8 @@ class AttachableNetworksIT {
     @Test
     void theyAreConnectedAndDisconnectedLater() {
         Host one = hosts.get(1);
-        run(one, "-d --name plain web:v1");
+        String gateway = docker(one, "network inspect front").out().replaceFirst("(?s).*?\"Gateway\": \"([0-9.]+)\".*", "$1");
+        run(one, "-d --name plain --dns " + gateway + " web:v1");
         one.skep("network connect --alias other front plain").expectSuccess();
         Swarm.eventually("it is reached", () -> answers(hosts.get(2), "other"));
         Swarm.eventually(

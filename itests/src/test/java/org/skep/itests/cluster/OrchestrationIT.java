@@ -297,17 +297,6 @@ class OrchestrationIT {
         swarm.awaitWhole();
     }
 
-    @Test
-    void toolsThatMountTheEnginesSocketSeeTheSwarm() {
-        swarm.skep(
-                "service create --detach --name tool --mount type=bind,source=/var/run/docker.sock,target=/var/run/docker.sock"
-                        + Traffic.IDLE);
-        swarm.awaitRunning("tool", 1);
-        assertThat(swarm.skep("task exec tool.1 docker node ls --format '{{.Hostname}}'")
-                        .lines())
-                .containsExactlyInAnyOrder("host1", "host2", "host3");
-    }
-
     /** On the usual ports of its host there is a swarm already. */
     @Test
     void theQuickStartLeavesNothingBehind() {

@@ -22,6 +22,7 @@ public final class Engine {
 
     private final Host host;
     private final String cgroup;
+    private String searchPath = System.getenv("PATH");
     private Process process;
 
     Engine(Host host, String cgroup) {
@@ -38,12 +39,29 @@ public final class Engine {
                 == 0;
     }
 
+    /** For each older engine that the machine has, the directories of its programs, separated by colons. */
+    public static List<String> oldVersions() {
+        return Stream.of(System.getenv().getOrDefault("SKEP_OLD_ENGINES", "").split(","))
+                .filter(directories -> !directories.isEmpty())
+                .toList();
+    }
+
+    void prefer(String directories) {
+        searchPath = directories + ":" + searchPath;
+    }
+
+    public int majorVersion() {
+        return Integer.parseInt(docker("version", "--format", "{{.Server.Version}}").expectSuccess().split("\\.")[0]);
+    }
+
     public void launch() {
         shareData();
         try {
             Path configuration = host.home().resolve("daemon.json");
             Files.writeString(configuration, "{}");
             List<String> dockerd = host.command(List.of(
+                    "env",
+                    "PATH=" + searchPath,
                     "dockerd",
                     "--config-file",
                     configuration.toString(),

@@ -47,30 +47,38 @@ public final class Hosts
     private final int count;
     private final boolean engines;
     private final int mebibytes;
+    private final List<String> oldEngines;
+    private final List<RemoteClient> clients = new ArrayList<>();
     private final List<Host> hosts = new ArrayList<>();
     private Path home;
     private Network network;
     private Diagnosis diagnosis;
     private boolean failed;
 
-    private Hosts(int count, boolean engines, int mebibytes) {
+    private Hosts(int count, boolean engines, int mebibytes, List<String> oldEngines) {
+        this.oldEngines = oldEngines;
         this.count = count;
         this.engines = engines;
         this.mebibytes = mebibytes;
     }
 
     public static Hosts of(int count) {
-        return new Hosts(count, false, 0);
+        return new Hosts(count, false, 0, List.of());
     }
 
     /** Each with a Docker Engine that has the tests' images. */
     public Hosts withEngines() {
-        return new Hosts(count, true, mebibytes);
+        return new Hosts(count, true, mebibytes, oldEngines);
+    }
+
+    /** As {@link #withEngines}, plus one host for each of {@link Engine#oldVersions}. */
+    public Hosts withOldEnginesToo() {
+        return new Hosts(count, true, mebibytes, Engine.oldVersions());
     }
 
     /** Each with a disk of its own for its state. */
     public Hosts withDisks(int mebibytes) {
-        return new Hosts(count, engines, mebibytes);
+        return new Hosts(count, engines, mebibytes, oldEngines);
     }
 
     @Override
@@ -92,11 +100,14 @@ public final class Hosts
         home = Distribution.workDirectory(name);
         network = new Network(home);
         String cgroup = CGROUP + ProcessHandle.current().pid();
-        for (int n = 1; n <= count; n++) {
+        for (int n = 1; n <= count + oldEngines.size(); n++) {
             Path place = home.resolve("host" + n);
             Optional<Disk> disk =
                     mebibytes > 0 ? Optional.of(Disk.format(place.resolve("disk"), mebibytes)) : Optional.empty();
             hosts.add(new Host(n, place, network, disk, cgroup).powerOn());
+        }
+        for (int i = 0; i < oldEngines.size(); i++) {
+            hosts.get(count + i).engine().prefer(oldEngines.get(i));
         }
         if (engines) {
             hosts.forEach(h -> h.engine().launch());
@@ -176,6 +187,7 @@ public final class Hosts
     }
 
     public void close(boolean keepFiles) {
+        clients.forEach(RemoteClient::close);
         hosts.forEach(Host::close);
         Engine.removeCgroups(CGROUP + ProcessHandle.current().pid());
         network.close();
@@ -233,6 +245,13 @@ public final class Hosts
     /** A command line that runs a command on a computer of the network that is none of the hosts. */
     public List<String> outside(List<String> command) {
         return network.command(command);
+    }
+
+    /** Adds a computer behind the hosts' default gateway. It is removed with the hosts. */
+    public RemoteClient remoteClient() {
+        RemoteClient client = new RemoteClient(home, network, clients.size());
+        clients.add(client);
+        return client;
     }
 
     /** Runs a command there. */

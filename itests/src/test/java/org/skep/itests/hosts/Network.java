@@ -60,6 +60,20 @@ final class Network {
         assign(host, address);
     }
 
+    /** Connects a computer to the router instead of the switch. It has no address yet. */
+    void plugBehindRouter(String link, Enclosure client) {
+        place.onNetwork("ip link add %1$s type veth peer name eth0 netns %2$d; ip link set %1$s up"
+                .formatted(link, client.init()));
+        client.onNetwork("ip link set lo up; ip link set eth0 up");
+    }
+
+    /** Gives a computer behind the router its only address. */
+    void route(String link, Enclosure client, String address) {
+        place.onNetwork("ip route flush dev %1$s; ip route replace %2$s dev %1$s".formatted(link, address));
+        client.onNetwork("ip addr flush dev eth0; ip addr add %s dev eth0; ip route replace default via %s dev eth0 onlink"
+                .formatted(address, gateway()));
+    }
+
     /** Gives a host another address. */
     void assign(Enclosure host, String address) {
         host.onNetwork("ip addr flush dev eth0; ip addr add %s/24 dev eth0; ip route replace default via %s"

@@ -1,5 +1,6 @@
 package org.skep.overlay;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +32,7 @@ final class DataPlane {
     private final Links links;
     private final WireGuard wireGuard;
     private final Firewall firewall;
+    private final PolicyRouting routing;
     private final Ipv6Plane ipv6;
     private final Connections connections;
     private final PublishedPorts ports;
@@ -53,12 +55,15 @@ final class DataPlane {
 
     private Optional<Ipv4> data = Optional.empty();
     private ContainerFacts containers = ContainerFacts.NONE;
+    private int nameServerPort = NamesOnBridges.PORT;
+    private Optional<String> limitWarning = Optional.empty();
 
     DataPlane(Host host, Bridges bridges, PublishedPorts ports, WireGuard wireGuard) {
         this.host = host;
         this.bridges = bridges;
         this.links = new Links(host);
         this.firewall = new Firewall(host);
+        this.routing = new PolicyRouting(host);
         this.connections = new Connections(host);
         this.ipv6 = new Ipv6Plane(host, connections);
         this.ports = ports;
@@ -117,8 +122,35 @@ final class DataPlane {
 
     /** What this host lacks for networks that it should have, a line each. */
     List<String> warnings() {
-        return Stream.concat(wireGuard.warnings().stream(), ipv6.warnings().stream())
+        return Stream.of(
+                        wireGuard.warnings().stream(),
+                        ipv6.warnings().stream(),
+                        firewall.warnings().stream(),
+                        limitWarning.stream())
+                .flatMap(lines -> lines)
                 .toList();
+    }
+
+    /** @return whether the port differs from the one in the rules, which then need a {@link #follow} */
+    boolean nameServerListensOn(int port) {
+        boolean changed = port != nameServerPort;
+        nameServerPort = port;
+        return changed;
+    }
+
+    /** Describes all links, routes and rules that differ from what this class has written. */
+    List<String> faults() throws InterruptedException {
+        List<String> faults = new ArrayList<>();
+        overlays.values().stream()
+                .filter(overlay -> !links.areUp(overlay))
+                .forEach(overlay ->
+                        faults.add("link " + overlay.bridge() + " or " + overlay.tunnel() + " is missing or down"));
+        if (faults.isEmpty()) {
+            faults.addAll(firewall.faults());
+            faults.addAll(ipv6.faults());
+            faults.addAll(routing.faults());
+        }
+        return faults;
     }
 
     Collection<Overlay> overlays() {
@@ -160,21 +192,32 @@ final class DataPlane {
             return;
         }
         boolean whole = overlays.isEmpty()
-                || overlays.values().stream().allMatch(links::areUp) && firewall.isWhole() && ipv6.isWhole();
+                || overlays.values().stream().allMatch(links::areUp)
+                        && firewall.isWhole()
+                        && ipv6.isWhole()
+                        && routing.faults().isEmpty();
         if (!whole) {
-            LOG.info("Something else has changed links or rules of the swarm's networks; they are written anew");
-            links.doubt();
-            firewall.doubt();
-            ipv6.doubt();
-            found = false;
+            invalidate();
             check(map);
         } else if (!ports.taken().isEmpty()) {
             follow(map);
         }
     }
 
+    private void invalidate() {
+        LOG.info("Another program has changed links, routes or rules of overlay networks; writing them again");
+        links.doubt();
+        firewall.doubt();
+        ipv6.doubt();
+        routing.invalidate();
+        found = false;
+    }
+
     /** Goes through all, for what may have changed unnoticed. */
     void check(NetworkMap map) throws InterruptedException {
+        if (latest && !faults().isEmpty()) {
+            invalidate();
+        }
         ipv6.readAgain();
         follow(map);
         for (Overlay overlay : overlays.values()) {
@@ -195,6 +238,7 @@ final class DataPlane {
         wireGuard.down();
         firewall.remove();
         ipv6.remove();
+        routing.remove();
         if (!clean) {
             throw SkepException.resource(
                     "NETWORKS_LEFT_BEHIND", "containers still use networks of the swarm", "remove them", null);
@@ -284,6 +328,8 @@ final class DataPlane {
         try {
             links.up(overlay, data);
             ipv6.up(overlay);
+            routing.up(overlay);
+            limitWarning = NeighbourLimits.raise(host);
         } catch (SkepException e) {
             discard(overlay);
             throw e;
@@ -342,7 +388,7 @@ final class DataPlane {
         if (!latest && firewall.isInherited()) {
             return;
         }
-        Setting setting = Setting.of(map, overlays.values(), held, host.nameServers(), containers);
+        Setting setting = Setting.of(map, overlays.values(), held, host.nameServers(), nameServerPort, containers);
         Collection<ServicePart> parts = services.of(map, setting);
         links.write(setting, parts);
         if (overlays.isEmpty()) {
@@ -353,6 +399,11 @@ final class DataPlane {
         wireGuard.write(setting);
         connections.follow(setting, parts);
         ipv6.write(map, overlays.values(), containers);
+        if (overlays.isEmpty()) {
+            routing.remove();
+        } else {
+            routing.write(overlays.values());
+        }
         connections.leaveLostHosts(map);
     }
 

@@ -33,6 +33,9 @@ final class EngineBridges implements Bridges {
     /** What iptables says of a chain that the engine believes it has. */
     private static final String FLUSHED = "No chain/target/match by that name";
 
+    /** The minor version of its API. */
+    private static final int ENGINE_28_API = 48;
+
     private final DockerClient engine;
 
     EngineBridges(DockerClient engine) {
@@ -91,18 +94,30 @@ final class EngineBridges implements Bridges {
                         .withGateway(address.address())
                         .withIpRange(
                                 overlay.ipv6Containers().orElse(address.alone()).toString())));
+        Map<String, String> options = new HashMap<>();
+        options.put("com.docker.network.bridge.name", overlay.bridge());
+        options.put("com.docker.network.driver.mtu", String.valueOf(mtu));
+        if (overlay.ingress() && !network.internal() && isEngine28OrLater()) {
+            // The nftables backend of Engine 29 would drop connections to published ports. Engine 27 refuses this
+            // value.
+            options.put("com.docker.network.bridge.gateway_mode_ipv4", "nat-unprotected");
+        }
         return engine.createNetworkCmd()
                 .withCheckDuplicate(true)
                 .withDriver("bridge")
                 .withInternal(network.internal())
                 .withLabels(labels)
-                .withOptions(Map.of(
-                        "com.docker.network.bridge.name",
-                        overlay.bridge(),
-                        "com.docker.network.driver.mtu",
-                        String.valueOf(mtu)))
+                .withOptions(options)
                 .withEnableIpv6(overlay.ipv6().isPresent())
                 .withIpam(new Ipam().withConfig(pools));
+    }
+
+    private boolean isEngine28OrLater() {
+        return asked("", () -> isEngine28OrLater(engine));
+    }
+
+    static boolean isEngine28OrLater(DockerClient engine) {
+        return Integer.parseInt(engine.versionCmd().exec().getApiVersion().split("\\.")[1]) >= ENGINE_28_API;
     }
 
     private static String ipv6Subnet(NetworkDescription network) {

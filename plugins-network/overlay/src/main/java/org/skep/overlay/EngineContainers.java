@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.skep.api.network.NetworkMap.Attachment;
 import org.skep.api.runtime.ContainerLabels;
 
@@ -28,7 +30,7 @@ final class EngineContainers implements Containers {
     /** What a list of containers does not say, by endpoint: it stays for as long as the container is connected. */
     private Map<String, Details> known = Map.of();
 
-    private record Details(String hostname, List<String> aliases) {}
+    private record Details(String hostname, List<String> aliases, boolean bypassesDns) {}
 
     EngineContainers(DockerClient engine) {
         this.engine = engine;
@@ -53,6 +55,7 @@ final class EngineContainers implements Containers {
         Map<String, String> hardware = new HashMap<>();
         List<String> elsewhere = new ArrayList<>();
         String hostname = "";
+        boolean bypassesDns = false;
         for (Map.Entry<String, ContainerNetwork> entry :
                 container.getNetworkSettings().getNetworks().entrySet()) {
             String address = entry.getValue().getIpAddress();
@@ -69,6 +72,7 @@ final class EngineContainers implements Containers {
                 }
                 seen.put(endpoint, details);
                 hostname = details.hostname();
+                bypassesDns = details.bypassesDns();
                 Optional<String> second = Optional.ofNullable(entry.getValue().getGlobalIPv6Address())
                         .filter(given -> !given.isEmpty());
                 Optional.ofNullable(entry.getValue().getMacAddress()).ifPresent(own -> {
@@ -92,7 +96,8 @@ final class EngineContainers implements Containers {
                         hostname,
                         Map.copyOf(places),
                         Map.copyOf(hardware),
-                        List.copyOf(elsewhere)));
+                        List.copyOf(elsewhere),
+                        bypassesDns));
     }
 
     private Details details(String containerId, String network) {
@@ -104,11 +109,34 @@ final class EngineContainers implements Containers {
                         found.getNetworkSettings().getNetworks().get(network);
                 List<String> aliases = place == null || place.getAliases() == null ? List.of() : place.getAliases();
                 String hostname = found.getConfig().getHostName();
-                return new Details(hostname == null ? "" : hostname, aliases);
+                String[] servers = found.getHostConfig().getDns();
+                boolean bypassesDns =
+                        (servers == null || servers.length == 0) && EngineBridges.isEngine28OrLater(engine);
+                return new Details(hostname == null ? "" : hostname, aliases, bypassesDns);
             } catch (NotFoundException gone) {
-                return new Details("", List.of());
+                return new Details("", List.of(), false);
             }
         });
+    }
+
+    @Override
+    public Set<String> proxiedPorts(Set<String> networks) {
+        Set<String> proxied = new HashSet<>();
+        for (Container container :
+                EngineBridges.asked("", () -> engine.listContainersCmd().exec())) {
+            List<String> addresses = container.getNetworkSettings().getNetworks().entrySet().stream()
+                    .filter(network -> networks.contains(network.getKey()))
+                    .map(Map.Entry::getValue)
+                    .flatMap(endpoint -> Stream.of(endpoint.getIpAddress(), endpoint.getGlobalIPv6Address()))
+                    .filter(address -> address != null && !address.isEmpty())
+                    .toList();
+            Stream.ofNullable(container.getPorts())
+                    .flatMap(Stream::of)
+                    .filter(port -> port.getPublicPort() != null)
+                    .forEach(port -> addresses.forEach(
+                            address -> proxied.add(address + " . " + port.getType() + " . " + port.getPrivatePort())));
+        }
+        return proxied;
     }
 
     @Override
@@ -121,23 +149,25 @@ final class EngineContainers implements Containers {
     }
 
     @Override
-    public Closeable follow(Runnable changed, Runnable ended) {
+    public Closeable follow(Runnable changed, Consumer<String> resumed, Runnable ended) {
         return EngineBridges.asked("", () -> engine.eventsCmd()
                 .withEventTypeFilter(EventType.NETWORK, EventType.CONTAINER)
                 .withEventFilter("create", "connect", "disconnect", "start", "rename", "destroy")
-                .exec(new Listener(changed, ended)));
+                .exec(new Listener(changed, resumed, ended)));
     }
 
     private static final class Listener extends ResultCallback.Adapter<Event> {
 
         private final Runnable changed;
+        private final Consumer<String> resumed;
         private final Runnable ended;
         private final AtomicBoolean over = new AtomicBoolean();
 
         /** IDs of containers that are tasks: what happens to a network tells the container's ID, but no label. */
         private final Set<String> tasks = new HashSet<>();
 
-        Listener(Runnable changed, Runnable ended) {
+        Listener(Runnable changed, Consumer<String> resumed, Runnable ended) {
+            this.resumed = resumed;
             this.changed = changed;
             this.ended = ended;
         }
@@ -160,6 +190,9 @@ final class EngineContainers implements Containers {
             }
             if ("destroy".equals(event.getAction())) {
                 tasks.remove(container);
+            } else if ("rename".equals(event.getAction()) && tasks.contains(container)) {
+                // The runtime gives a container its new task's name right after the start.
+                resumed.accept(container);
             } else if (container != null && !tasks.contains(container)) {
                 changed.run();
             }

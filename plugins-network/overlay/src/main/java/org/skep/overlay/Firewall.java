@@ -1,5 +1,6 @@
 package org.skep.overlay;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -33,6 +34,7 @@ final class Firewall {
 
     private List<String> admitted = List.of();
     private boolean removed;
+    private List<String> warnings = List.of();
 
     Firewall(Host host) {
         this.host = host;
@@ -65,8 +67,8 @@ final class Firewall {
             rules.add(CHAIN + " -o " + bridge + redirected);
             // Tasks ask for names there, also where a host lets nothing in.
             for (String protocol : List.of("udp", "tcp")) {
-                rules.add(INNER + " -d " + overlay.address().alone() + " -i " + bridge + " -p " + protocol
-                        + " --dport 53 -j ACCEPT");
+                rules.add(INNER + " -d " + PolicyRouting.SOURCE + "/32 -i " + bridge + " -p " + protocol + " --dport "
+                        + setting.nameServerPort() + " -j ACCEPT");
             }
         }
         setting.overlays().stream()
@@ -89,7 +91,7 @@ final class Firewall {
         if (!present.contains(INNER_JUMP)) {
             host.run("", "iptables", "-w", "-I", "INPUT", "-j", INNER);
         }
-        // Without it the engine has no rules, and so does not stop anything.
+        warnings = present.contains(DOOR) ? List.of() : otherEngineFirewall();
         if (present.contains(DOOR) && !present.contains(JUMP)) {
             // Operators put rules of their own there, which come first; the engine ends the chain with a return.
             List<String> door =
@@ -100,6 +102,35 @@ final class Firewall {
         if (present.contains(DOOR) && !present.contains(ENTRY)) {
             host.run("", "iptables", "-w", "-I", "FORWARD", "-j", "DOCKER-USER");
         }
+    }
+
+    /** Without {@code DOCKER-USER}, the engine has no firewall, or one that Skep cannot add rules to. */
+    private List<String> otherEngineFirewall() throws InterruptedException {
+        if (host.run("", "nft", "list", "chains", "ip").contains("table ip docker-bridges {")) {
+            return List.of(
+                    "the Docker Engine uses its nftables backend, which Skep is not tested with: if published ports time"
+                            + " out, set \"firewall-backend\" to \"iptables\" in daemon.json");
+        }
+        boolean legacyRules = host.read(Path.of("/proc/net/ip_tables_names"))
+                .filter(tables -> tables.contains("nat"))
+                .isPresent();
+        return legacyRules && host.run("", "iptables", "--version").contains("nf_tables")
+                ? List.of(
+                        "the Docker Engine's firewall can drop the packets of overlay networks: this host has iptables-legacy"
+                                + " rules, but skepd runs iptables-nft; select the same variant for both")
+                : List.of();
+    }
+
+    List<String> warnings() {
+        return admitted.isEmpty() ? List.of() : warnings;
+    }
+
+    /** Describes rules that another program has removed. More thorough than {@link #isWhole}, and slower. */
+    List<String> faults() throws InterruptedException {
+        List<String> faults = table == null ? List.of() : table.faults(host);
+        return faults.isEmpty() && table != null && !isWhole()
+                ? List.of("rules of the iptables chains " + CHAIN + " and " + INNER + " are missing")
+                : faults;
     }
 
     /** Replaces all rules of both chains, in one step. */

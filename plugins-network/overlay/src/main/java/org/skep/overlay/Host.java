@@ -25,6 +25,9 @@ interface Host {
 
     boolean has(Path path);
 
+    /** Reads a kernel setting; empty if the host does not have it. */
+    Optional<String> read(Path path);
+
     /** Sets something of the kernel, such as a file in {@code /proc/sys}. */
     void set(Path path, String value);
 

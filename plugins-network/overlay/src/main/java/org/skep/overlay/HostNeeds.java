@@ -20,6 +20,20 @@ final class HostNeeds {
     private static final Map<String, String> PROGRAMS =
             Map.of("ip", "iproute2", "bridge", "iproute2", "nft", "nftables", "iptables", "iptables");
 
+    private static final String SAMPLE_RULES = """
+            table ip skep_trial {
+              map zones { typeof ether saddr : ct zone; }
+              chain early {
+                type filter hook prerouting priority -300;
+                socket transparent 0 ct original zone set ether saddr map @zones
+              }
+              chain pre {
+                type nat hook prerouting priority -105;
+                fib daddr type local meta l4proto tcp dnat ip addr . port to numgen inc mod 1 map { 0 : 192.0.2.1 . 80 }
+              }
+            }
+            """;
+
     private HostNeeds() {}
 
     /**
@@ -38,11 +52,25 @@ final class HostNeeds {
                 .toList());
         if (missing.isEmpty()) {
             if (!host.has(BRIDGE_FILTER) && !succeeds(host, "modprobe", "-n", "-q", "br_netfilter")) {
-                missing.add("the kernel has no module br_netfilter");
+                missing.add(
+                        host.program("modprobe").isEmpty()
+                                ? "modprobe is missing (package kmod), and the module br_netfilter is not loaded"
+                                : "the kernel has no module br_netfilter");
             }
+            missing.addAll(rules(host));
             missing.addAll(links(host, port));
         }
         return missing;
+    }
+
+    /** Has nft and the kernel check a table with the least common kinds of rules, without loading it. */
+    private static List<String> rules(Host host) throws InterruptedException {
+        try {
+            host.run(SAMPLE_RULES, "nft", "-c", "-f", "-");
+            return List.of();
+        } catch (SkepException e) {
+            return List.of("nftables 0.9.8 or later and Linux 5.4 or later are required (" + e.getMessage() + ")");
+        }
     }
 
     private static boolean succeeds(Host host, String... command) throws InterruptedException {

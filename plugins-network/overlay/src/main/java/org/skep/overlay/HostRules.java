@@ -3,8 +3,10 @@ package org.skep.overlay;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.skep.api.network.NetworkMap.Host;
@@ -26,6 +28,9 @@ final class HostRules {
     private static final Map<String, String> TYPES = Map.ofEntries(
             Map.entry("nodes", "set nodes { type ipv4_addr;"),
             Map.entry("bridges", "set bridges { type ifname;"),
+            Map.entry("gateways", "set gateways { type ifname . ipv4_addr;"),
+            Map.entry("gateway", "map gateway { type ifname : ipv4_addr;"),
+            Map.entry("proxied", "set proxied { type ipv4_addr . inet_proto . inet_service;"),
             Map.entry("reach", "set reach { type ifname . ipv4_addr;"),
             Map.entry("virtual", "set virtual { type ipv4_addr;"),
             Map.entry("self", "set self { type ipv4_addr . ipv4_addr;"),
@@ -60,7 +65,8 @@ final class HostRules {
         rules.chains.putAll(lookups.chains());
         rules.entrances();
         rules.ways();
-        rules.exits();
+        rules.exits(services);
+        rules.marks();
         return new RuleTable(RuleTable.NAME, rules.collections, rules.chains);
     }
 
@@ -70,7 +76,12 @@ final class HostRules {
 
     private void hosts() {
         setting.data().values().forEach(address -> all("nodes").put(address, ""));
-        setting.overlays().forEach(overlay -> all("bridges").put("\"" + overlay.bridge() + "\"", ""));
+        for (Overlay overlay : setting.overlays()) {
+            String bridge = "\"" + overlay.bridge() + "\"";
+            all("bridges").put(bridge, "");
+            all("gateway").put(bridge, overlay.address().address());
+            all("gateways").put(bridge + " . " + overlay.address().address(), "");
+        }
         setting.ingress().ifPresent(ingress -> {
             for (Host host : new TreeMap<>(setting.hosts()).values()) {
                 Ipv4.parse(host.addresses().getOrDefault(ingress.networkId(), ""))
@@ -112,8 +123,8 @@ final class HostRules {
                         "iifname \"" + ingress.bridge() + "\" ct original zone set ether saddr map @peer_zone"));
         early.add(Lookups.FIRST);
         // While no name server answers, lookups are to wait for one rather than to fail.
-        earlyOut.add(
-                "icmp type destination-unreachable icmp code port-unreachable @th,240,16 53 oifname @bridges drop");
+        earlyOut.add("icmp type destination-unreachable icmp code port-unreachable @th,240,16 "
+                + setting.nameServerPort() + " ip saddr " + PolicyRouting.SOURCE + " drop");
         base("early", "filter hook prerouting priority -300", early);
         base("early_out", "filter hook output priority -300", earlyOut);
     }
@@ -141,14 +152,18 @@ final class HostRules {
         setting.ingress().ifPresent(ingress -> {
             String from = " iifname \"" + ingress.bridge() + "\" ct direction ";
             origin.add("ct mark 0x0" + from + "original ct mark set ether saddr map @peer_mark");
-            origin.add(MARKED + from + "reply ether daddr set ct mark map @peer_mac");
+            origin.add(MARKED + from + "reply ether daddr set ct mark & 0xffffff map @peer_mac");
         });
         base("origin", "filter hook prerouting priority -150", origin);
         String services = "meta l4proto { tcp, udp, sctp } ip daddr vmap @vips";
-        String ports = "fib daddr type local meta l4proto . th dport vmap @ports";
+        String toPorts = " meta l4proto . th dport vmap @ports";
+        String ports = "fib daddr type local" + toPorts;
         List<String> pre = questions();
         pre.add("iifname . ip daddr @reach " + services);
+        // This host answers pings of virtual IPs.
+        pre.add("iifname . ip daddr @reach dnat to iifname map @gateway");
         pre.add(Lookups.RULE);
+        pre.add("iifname . ip daddr @gateways" + toPorts);
         pre.add(ports);
         // Before the engine's own rules.
         base("pre", "nat hook prerouting priority -105", pre);
@@ -156,7 +171,7 @@ final class HostRules {
                 "output",
                 "nat hook output priority -105",
                 List.of(
-                        services,
+                        "ip saddr " + PolicyRouting.SOURCE + " " + services,
                         // Where a host's own name server may be, though port 53 is published.
                         "ip daddr 127.0.0.2-127.255.255.255 accept",
                         "ip daddr 127.0.0.1 meta l4proto . th dport vmap @loopback",
@@ -169,43 +184,80 @@ final class HostRules {
         List<String> arrived = new ArrayList<>();
         if (!setting.nameServers().isEmpty()) {
             String question = " ip daddr { " + String.join(", ", setting.nameServers())
-                    + " } meta l4proto { tcp, udp } th dport 53 dnat to ";
+                    + " } meta l4proto { tcp, udp } th dport 53 " + Lookups.toLocalServer(setting);
             for (Overlay overlay : setting.overlays()) {
                 overlay.containers()
-                        .ifPresent(range -> pre.add("iifname \"" + overlay.bridge() + "\" ip saddr " + range + question
-                                + overlay.address().address()));
+                        .ifPresent(
+                                range -> pre.add("iifname \"" + overlay.bridge() + "\" ip saddr " + range + question));
             }
             for (ContainerFacts.Asker asker : setting.containers().askers()) {
-                pre.add("ip saddr " + asker.elsewhere() + question + asker.server());
+                pre.add("ip saddr " + asker.elsewhere() + question);
                 // The name server knows them by the address that they have on the swarm's network.
-                arrived.add("ip saddr " + asker.elsewhere() + " ip daddr " + asker.server()
-                        + " meta l4proto { tcp, udp } th dport 53 snat to " + asker.own());
+                arrived.add("ip saddr " + asker.elsewhere() + " ip daddr " + PolicyRouting.SOURCE + " snat to "
+                        + asker.own());
             }
         }
         base("arrived", "nat hook input priority 95", arrived);
         return pre;
     }
 
-    private void exits() {
+    private void exits(Collection<ServicePart> services) {
         List<String> post = new ArrayList<>();
         for (Overlay overlay : setting.overlays()) {
             String own = " oifname \"" + overlay.bridge() + "\" snat to "
                     + overlay.address().address();
             post.add("ip saddr . ip daddr @self" + own);
-            post.add("ip saddr @virtual" + own);
+            post.add("ip saddr " + PolicyRouting.SOURCE + own);
             if (overlay.ingress()) {
-                post.add("ip saddr 127.0.0.0/8" + own);
+                // A task would send its reply to a client in one of the task's subnets to that network.
+                post.add("ct mark & " + RoutingMarks.MARK + " == 0 ct status dnat ip saddr { "
+                        + String.join(", ", hiddenClients(services)) + " }" + own);
             }
         }
+        post.add("ip saddr " + PolicyRouting.SOURCE + " oifname != \"lo\" masquerade");
         post.add("ip daddr . meta l4proto . th dport @outside ct status dnat masquerade");
         base("post", "nat hook postrouting priority 95", post);
-        // What nothing has led to a task is not for this host's own services either.
+        // A connection to a virtual IP that no task takes is not for this host's own services either.
+        String virtual = "iifname @bridges ct direction original ct original ip daddr @virtual meta l4proto ";
         base(
                 "input",
                 "filter hook input priority -5",
                 List.of(
-                        "ip daddr @virtual ct direction original meta l4proto tcp reject with tcp reset",
-                        "ip daddr @virtual ct direction original meta l4proto != icmp reject"));
+                        virtual + "tcp reject with tcp reset",
+                        virtual + "!= icmp reject",
+                        "ip daddr " + PolicyRouting.SOURCE + " ct status dnat accept",
+                        "ip daddr " + PolicyRouting.SOURCE + " ct direction original drop"));
+        // The engine does not filter what enters the ingress network. Only published ports and replies may.
+        base(
+                "forward",
+                "filter hook forward priority -5",
+                setting.ingress().stream()
+                        .map(ingress -> "oifname \"%1$s\" iifname != \"%1$s\" meta mark & %2$s == 0 drop"
+                                .formatted(ingress.bridge(), RoutingMarks.MARK))
+                        .toList());
+    }
+
+    /** The ranges of clients that tasks cannot answer directly. None contains another, because nft refuses that. */
+    private static List<String> hiddenClients(Collection<ServicePart> services) {
+        Set<Ipv4> ranges = new HashSet<>(Set.of(Ipv4.parse("127.0.0.0/8").orElseThrow()));
+        services.forEach(service -> ranges.addAll(service.publishedSubnets()));
+        return ranges.stream()
+                .filter(range -> ranges.stream().noneMatch(other -> !other.equals(range) && other.contains(range)))
+                .map(Ipv4::toString)
+                .sorted()
+                .toList();
+    }
+
+    private void marks() {
+        setting.containers().proxiedPorts(false).forEach(port -> all("proxied").put(port, ""));
+        chains.putAll(RoutingMarks.chains(
+                "ip",
+                setting.overlays().stream()
+                        .map(overlay -> overlay.address().network().toString())
+                        .sorted()
+                        .toList(),
+                List.of("iifname . ip daddr @gateways", "iifname . ip daddr @reach"),
+                List.of("ip daddr . meta l4proto . th dport @proxied")));
     }
 
     private void base(String name, String hook, List<String> rules) {

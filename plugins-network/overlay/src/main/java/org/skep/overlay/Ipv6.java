@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -36,6 +37,17 @@ record Ipv6(String address, int bits) {
     /** Without its network. */
     Ipv6 alone() {
         return new Ipv6(address, ALL_BITS);
+    }
+
+    /** The range that the address is in. */
+    Ipv6 network() {
+        BigInteger prefix = value().shiftRight(ALL_BITS - bits).shiftLeft(ALL_BITS - bits);
+        return new Ipv6(
+                IntStream.range(0, ALL_BITS / Short.SIZE)
+                        .mapToObj(group -> prefix.shiftRight(ALL_BITS - Short.SIZE * (group + 1)))
+                        .map(group -> Integer.toHexString(group.intValue() & 0xffff))
+                        .collect(Collectors.joining(":")),
+                bits);
     }
 
     /** The addresses of a range for containers: it is short, so that only the last part of them differs. */

@@ -49,7 +49,11 @@ final class Ipv6Plane {
     }
 
     boolean isAble(Overlay overlay) {
-        return overlay.ipv6().isEmpty() || host.has(ADDRESSES);
+        return overlay.ipv6().isEmpty() || isEnabled(host);
+    }
+
+    static boolean isEnabled(Host host) {
+        return host.has(ADDRESSES);
     }
 
     /** What this host lacks, a line each. */
@@ -96,7 +100,7 @@ final class Ipv6Plane {
         }
         removed = false;
         entries(networks);
-        RuleTable wanted = Ipv6Rules.of(networks, containers.hardware(true));
+        RuleTable wanted = Ipv6Rules.of(networks, containers);
         String change = table == null ? wanted.whole() : wanted.since(table);
         if (!change.isEmpty()) {
             table = null;
@@ -146,7 +150,8 @@ final class Ipv6Plane {
         now.virtual.stream()
                 .filter(address -> !before.virtual.contains(address))
                 // Every host has it, so nobody needs to ask whether it is free.
-                .forEach(address -> lines.append("addr replace " + address + " dev " + overlay.bridge() + " nodad\n"));
+                .forEach(address -> lines.append(
+                        "addr replace " + address + " dev " + overlay.bridge() + " nodad noprefixroute\n"));
     }
 
     /** What an earlier life of the daemon left. */
@@ -169,6 +174,11 @@ final class Ipv6Plane {
     /** Whether all is still there. */
     boolean isWhole() throws InterruptedException {
         return table == null || isThere();
+    }
+
+    /** Describes chains from which another program has removed rules. */
+    List<String> faults() throws InterruptedException {
+        return table == null ? List.of() : table.faults(host);
     }
 
     private boolean isThere() throws InterruptedException {

@@ -17,6 +17,8 @@ final class Ipv6Rules {
     private static final String VIRTUAL = "meta l4proto { tcp, udp, sctp } ip6 daddr vmap @vips";
 
     private final Map<String, Elements> collections = new TreeMap<>(Map.of(
+            "bridges", new Elements("set bridges { type ifname;", new HashMap<>()),
+            "proxied", new Elements("set proxied { type ipv6_addr . inet_proto . inet_service;", new HashMap<>()),
             "reach", new Elements("set reach { type ifname . ipv6_addr;", new HashMap<>()),
             "virtual", new Elements("set virtual { type ipv6_addr;", new HashMap<>()),
             "self", new Elements("set self { type ipv6_addr . ipv6_addr;", new HashMap<>()),
@@ -26,10 +28,10 @@ final class Ipv6Rules {
 
     private Ipv6Rules() {}
 
-    /** @param hardware of containers that are no tasks, by address */
-    static RuleTable of(Collection<Ipv6Members> networks, Map<String, String> hardware) {
+    static RuleTable of(Collection<Ipv6Members> networks, ContainerFacts containers) {
         Ipv6Rules rules = new Ipv6Rules();
-        hardware.forEach((address, own) -> rules.put("hardware", address, own));
+        containers.proxiedPorts(true).forEach(port -> rules.put("proxied", port, ""));
+        containers.hardware(true).forEach((address, own) -> rules.put("hardware", address, own));
         List<String> origin = new ArrayList<>();
         List<String> post = new ArrayList<>();
         for (Ipv6Members network : networks) {
@@ -37,14 +39,21 @@ final class Ipv6Rules {
             String own = " oifname \"" + network.overlay().bridge() + "\" snat to "
                     + network.overlay().ipv6().orElseThrow().address();
             post.add("ip6 saddr . ip6 daddr @self" + own);
-            post.add("ip6 saddr @virtual" + own);
             if (network.overlay().ipv6Containers().isPresent()) {
                 origin.add("iifname \"" + network.overlay().bridge() + "\" ether daddr set ip6 daddr map @hardware");
             }
         }
         rules.base("origin", "filter hook prerouting priority -150", origin);
         rules.base("pre", "nat hook prerouting priority -105", List.of("iifname . ip6 daddr @reach " + VIRTUAL));
-        rules.base("output", "nat hook output priority -105", List.of(VIRTUAL));
+        rules.chains.putAll(RoutingMarks.chains(
+                "ip6",
+                networks.stream()
+                        .map(network ->
+                                network.overlay().ipv6().orElseThrow().network().toString())
+                        .sorted()
+                        .toList(),
+                List.of(),
+                List.of("ip6 daddr . meta l4proto . th dport @proxied")));
         rules.base("post", "nat hook postrouting priority 95", post);
         rules.base(
                 "input",
@@ -56,6 +65,7 @@ final class Ipv6Rules {
     }
 
     private void add(Ipv6Members network) {
+        put("bridges", "\"" + network.overlay().bridge() + "\"", "");
         network.own().forEach(task -> put("self", task.address() + " . " + task.address(), ""));
         network.virtual().forEach((service, tasks) -> {
             String address = service.address();

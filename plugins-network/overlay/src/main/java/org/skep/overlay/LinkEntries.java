@@ -10,7 +10,7 @@ import java.util.Set;
  * What a network's links on this host must know.
  *
  * @param remote the hosts' data addresses, by what is to be reached there
- * @param virtual addresses of services, which every host has
+ * @param virtual the virtual IPs of services and this host's own address, which the tunnel resolves to the bridge
  */
 record LinkEntries(Map<Ipv4, String> remote, Set<Ipv4> virtual) {
 
@@ -28,6 +28,7 @@ record LinkEntries(Map<Ipv4, String> remote, Set<Ipv4> virtual) {
                         .ifPresent(range -> range.each(address -> all.remote.put(address, data)));
             }
         });
+        all.virtual.add(overlay.address().alone());
         all.add(services, overlay);
         return all;
     }
@@ -91,7 +92,9 @@ record LinkEntries(Map<Ipv4, String> remote, Set<Ipv4> virtual) {
         }
 
         private void address(String verb, Overlay overlay, Ipv4 address) {
-            ip.append("addr " + verb + " " + address + " dev " + overlay.bridge() + "\n");
+            // The host's IP stack would answer ARP requests only for addresses in its local routing table.
+            ip.append("neigh " + verb + " " + address.address() + " lladdr "
+                    + overlay.address().mac() + " dev " + overlay.tunnel() + " nud permanent\n");
         }
     }
 }

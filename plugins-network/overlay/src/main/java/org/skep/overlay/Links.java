@@ -28,7 +28,8 @@ final class Links {
     private static final Path BRIDGE_FILTER = Path.of("/proc/sys/net/bridge/bridge-nf-call-iptables");
     private static final Pattern REMOTE = Pattern.compile("(?m)^([0-9a-f:]{17}) dst ([0-9.]+) ");
     private static final Pattern PORT = Pattern.compile("(?m)^[0-9]+: ([^@:\\s]+)");
-    private static final Pattern VIRTUAL = Pattern.compile(" inet ([0-9.]+)/32 ");
+    private static final Pattern NEIGHBOUR = Pattern.compile("(?m)^([0-9.]+) lladdr ([0-9a-f:]{17}) ");
+    private static final Pattern SINGLE_ADDRESS = Pattern.compile(" inet ([0-9.]+/32) ");
 
     private final Host host;
 
@@ -160,6 +161,9 @@ final class Links {
                 LinkEntries before =
                         known == null ? read(overlay) : LinkEntries.of(known.setting(), known.services(), overlay);
                 LinkEntries.of(setting, services, overlay).since(before, known == null, overlay, batches);
+                if (known == null) {
+                    removeVirtualAddresses(overlay, batches);
+                }
             }
         }
         // Whatever stops it on the way, nothing is known of these until all is written.
@@ -190,11 +194,22 @@ final class Links {
             Ipv4.ofMac(entries.group(1)).ifPresent(address -> remote.put(address, data));
         }
         Set<Ipv4> virtual = new HashSet<>();
-        Matcher addresses = VIRTUAL.matcher(host.run("", "ip", "-4", "-o", "addr", "show", "dev", overlay.bridge()));
-        while (addresses.find()) {
-            Ipv4.parse(addresses.group(1)).ifPresent(virtual::add);
+        Matcher neighbours = NEIGHBOUR.matcher(host.run("", "ip", "-4", "neigh", "show", "dev", overlay.tunnel()));
+        while (neighbours.find()) {
+            if (neighbours.group(2).equals(overlay.address().mac())) {
+                Ipv4.parse(neighbours.group(1)).ifPresent(virtual::add);
+            }
         }
         return new LinkEntries(remote, virtual);
+    }
+
+    /** The first releases gave the bridge each virtual IP as an address. */
+    private void removeVirtualAddresses(Overlay overlay, Batches batches) throws InterruptedException {
+        Matcher addresses =
+                SINGLE_ADDRESS.matcher(host.run("", "ip", "-4", "-o", "addr", "show", "dev", overlay.bridge()));
+        while (addresses.find()) {
+            batches.ip().append("addr del " + addresses.group(1) + " dev " + overlay.bridge() + "\n");
+        }
     }
 
     /** Lets tasks meet themselves behind their service's address. */

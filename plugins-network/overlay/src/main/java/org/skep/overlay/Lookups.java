@@ -6,54 +6,72 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.StringJoiner;
 import org.skep.overlay.RuleTable.Chain;
 
-/** Who answers the lookups of tasks: this host's name server, or those of others while it is away. */
+/**
+ * The rules that redirect DNS queries of tasks to this host's DNS server, or to those of other hosts while it is down.
+ *
+ * <p>The {@code socket} expression finds a listener by the packet's destination. So the rules first write the server's address
+ * into the packet. Destination NAT then overwrites it, or the rules restore it.
+ */
 record Lookups(Map<String, String> elements, Map<String, Chain> chains) {
 
-    /** A retry goes to the next of them. */
-    private static final int MOST = 3;
+    /** A retry goes to the next of these hosts. */
+    private static final int MAX_OTHER_SERVERS = 3;
 
-    private static final String DOMAIN = "meta l4proto { tcp, udp } ";
+    private static final String PROTOCOLS = "meta l4proto { tcp, udp } ";
 
-    /** Before published ports: port 53 may be one. */
-    static final String RULE = DOMAIN + "th dport 53 iifname . ip daddr vmap @lookups";
+    /** Before published ports, which may include port 53. */
+    static final String RULE = PROTOCOLS + "th dport 53 iifname . ip daddr vmap @lookups";
 
-    /** First of all, while a packet has no connection yet. */
-    static final String FIRST = "udp dport 53 iifname @bridges fib daddr type local jump unheard";
-
-    /**
-     * A query with the port of one from before this host's name server went would belong to that one's connection, and stay
-     * here: those that nobody hears have connections of their own.
-     */
-    private static final Chain UNHEARD =
-            new Chain("", List.of("socket transparent 0 return", "ct original zone set 53"));
+    /** Before connection tracking. */
+    static final String FIRST = "udp dport 53 iifname . ip daddr @gateways jump dns_zone";
 
     static Lookups of(Setting setting) {
-        Lookups lookups = new Lookups(new HashMap<>(), new HashMap<>(Map.of("unheard", UNHEARD)));
+        int port = setting.nameServerPort();
+        String toServer = "ip daddr set " + PolicyRouting.SOURCE;
+        Lookups lookups = new Lookups(new HashMap<>(), new HashMap<>());
+        // A query that reuses the source port of an earlier one would follow that connection to the server that is
+        // down. So
+        // such queries get a separate conntrack zone.
+        lookups.chains.put(
+                "dns_zone",
+                chain(
+                        toServer + " udp dport set " + port + " socket transparent 0 goto dns_restore",
+                        "ct original zone set 53 goto dns_restore"));
+        lookups.chains.put("dns_restore", chain("ip daddr set iifname map @gateway udp dport set 53"));
         for (Overlay overlay : setting.overlays()) {
             String chain = "names_" + overlay.vni();
-            String own = overlay.address().address();
-            lookups.elements.put("\"" + overlay.bridge() + "\" . " + own, "goto " + chain);
+            lookups.elements.put(
+                    "\"" + overlay.bridge() + "\" . " + overlay.address().address(), "goto " + chain);
             List<String> others = others(setting, overlay);
             lookups.chains.put(
                     chain,
-                    new Chain(
-                            "", others.isEmpty() ? List.of() : List.of("socket transparent 0 accept", inTurn(others))));
+                    others.isEmpty()
+                            ? chain(PROTOCOLS + toLocalServer(setting))
+                            : chain(
+                                    toServer,
+                                    "udp dport set " + port,
+                                    "tcp dport set " + port,
+                                    PROTOCOLS + "socket transparent 0 " + toLocalServer(setting),
+                                    "udp dport set 53",
+                                    "tcp dport set 53",
+                                    "ip daddr set " + overlay.address().address(),
+                                    Chain.inTurn(PROTOCOLS, others).rules().get(0)));
         }
         return lookups;
     }
 
-    private static String inTurn(List<String> servers) {
-        StringJoiner map = new StringJoiner(", ", " map { ", " }");
-        for (int i = 0; i < servers.size(); i++) {
-            map.add(i + " : " + servers.get(i));
-        }
-        return DOMAIN + "dnat to numgen inc mod " + servers.size() + map;
+    /** The statement that sends a query to this host's server. */
+    static String toLocalServer(Setting setting) {
+        return "dnat to " + PolicyRouting.SOURCE + ":" + setting.nameServerPort();
     }
 
-    /** Those whose addresses follow on ours, so that not all hosts ask the same. */
+    private static Chain chain(String... rules) {
+        return new Chain("", List.of(rules));
+    }
+
+    /** The hosts whose addresses follow this host's, so that not all hosts choose the same. */
     private static List<String> others(Setting setting, Overlay overlay) {
         int own = overlay.address().value();
         return setting.hosts().values().stream()
@@ -63,7 +81,7 @@ record Lookups(Map<String, String> elements, Map<String, Chain> chains) {
                 .flatMap(Optional::stream)
                 .filter(address -> address.value() != own)
                 .sorted(Comparator.comparingLong(address -> Integer.toUnsignedLong(address.value() - own)))
-                .limit(MOST)
+                .limit(MAX_OTHER_SERVERS)
                 .map(Ipv4::address)
                 .toList();
     }

@@ -2,6 +2,9 @@ package org.skep.overlay;
 
 import com.github.dockerjava.api.DockerClient;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -26,6 +29,7 @@ import org.skep.api.network.NetworkMap;
 import org.skep.api.network.SwarmNetworks;
 import org.skep.api.node.Departure;
 import org.skep.api.runtime.RuntimeDriver;
+import org.skep.api.runtime.TaskDescription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +39,11 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         service = {NetworkDriver.class, Departure.class},
-        property = {"skep.driver=overlay", "service.ranking:Integer=1000"},
+        property = {
+            "skep.driver=overlay",
+            "service.ranking:Integer=1000",
+            NetworkDriver.SOURCE_ADDRESS + "=" + PolicyRouting.SOURCE
+        },
         immediate = true)
 @SatisfyingConditionTarget("(osgi.condition.id=" + HostCheck.ABLE + ")")
 public final class OverlayNetworks implements NetworkDriver, Departure {
@@ -53,6 +61,7 @@ public final class OverlayNetworks implements NetworkDriver, Departure {
     private final WireGuard wireGuard;
     private final DataPlane plane;
     private final StandaloneContainers standalone;
+    private final TaskInterfaces interfaces;
     private final AtomicBoolean waiting = new AtomicBoolean();
     private final DriverThread thread = new DriverThread();
 
@@ -73,23 +82,43 @@ public final class OverlayNetworks implements NetworkDriver, Departure {
     /** Whether the next attempt is planned. */
     private boolean retrying;
 
+    /** When the links, routes and rules were last found intact for a new task, by {@link System#nanoTime}. */
+    private long lastVerified = System.nanoTime();
+
+    /** IDs of the networks whose running tasks have been checked since this component started. */
+    private final Set<String> adopted = new HashSet<>();
+
     @Activate
     public OverlayNetworks(@Reference DockerClient engine, @Reference HostCheck check, @Reference HostKeys keys) {
-        this(new SystemHost(), new EngineBridges(engine), new EngineContainers(engine), check, keys);
+        this(
+                new SystemHost(),
+                new EngineBridges(engine),
+                new EngineContainers(engine),
+                new EngineSandboxes(engine),
+                check,
+                keys);
     }
 
-    OverlayNetworks(Host host, Bridges bridges, Containers containers, HostCheck check, HostKeys keys) {
+    OverlayNetworks(
+            Host host, Bridges bridges, Containers containers, Sandboxes sandboxes, HostCheck check, HostKeys keys) {
         this.host = host;
         this.check = check;
         this.keys = keys;
         wireGuard = new WireGuard(host, keys::announce);
         plane = new DataPlane(host, bridges, ports, wireGuard);
+        interfaces = new TaskInterfaces(host, sandboxes);
         standalone = new StandaloneContainers(
-                containers, thread, this::joined, facts -> follow(map -> plane.serve(map, facts)));
+                containers,
+                thread,
+                this::joined,
+                facts -> follow(map -> plane.serve(map, facts)),
+                container -> thread.execute(() -> repair(container)));
         thread.execute(() -> encrypt(wireGuard::find));
         keys.onRenewal(() -> thread.execute(() -> encrypt(wireGuard::renewKey)));
         thread.every(WATCH, () -> follow(plane::watch));
         thread.every(CHECK, () -> followAll(plane::check));
+        // The end of a task causes no look at the containers, so this removes the entries of its host ports.
+        thread.every(CHECK, standalone::changed);
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
@@ -151,6 +180,45 @@ public final class OverlayNetworks implements NetworkDriver, Departure {
     }
 
     @Override
+    public void verify(TaskDescription task) throws InterruptedException {
+        long requested = System.nanoTime();
+        Collection<Overlay> overlays = ask(() -> {
+            // Tasks that start together share one check.
+            if (lastVerified - requested < 0) {
+                long begin = System.nanoTime();
+                plane.watch(map());
+                lastVerified = begin;
+            }
+            if (!task.ports().isEmpty()) {
+                standalone.look();
+            }
+            return plane.overlays();
+        });
+        interfaces.repair(task.name(), overlays);
+    }
+
+    /** For a task that already runs, which a fault cannot fail any more. */
+    private void repair(String container) {
+        try {
+            interfaces.repair(container, plane.overlays());
+        } catch (SkepException e) {
+            LOG.warn("Container {}: {}", container, e.getMessage());
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Tasks that an earlier release started on Engine 28 have wrong MAC addresses. */
+    private void repairRunningTasks() {
+        for (Overlay overlay : plane.overlays()) {
+            if (!adopted.contains(overlay.networkId())) {
+                interfaces.tasksOn(overlay).forEach(container -> thread.execute(() -> repair(container)));
+                adopted.add(overlay.networkId());
+            }
+        }
+    }
+
+    @Override
     public void connected(NetworkDescription network, String taskId) {
         // Tasks that start together need one look at the network's links.
         if (joined.add(network.id())) {
@@ -197,6 +265,13 @@ public final class OverlayNetworks implements NetworkDriver, Departure {
                         "NETWORK_NOT_HERE",
                         "the network is not there" + (failure.isEmpty() ? "" : ": " + failure),
                         "")));
+        List<String> faults = new ArrayList<>(ask(plane::faults));
+        faults.addAll(interfaces.faults(overlay, ask(plane::overlays)));
+        if (!faults.isEmpty()) {
+            int more = faults.size() - 1;
+            throw SkepException.state(
+                    "NETWORK_BROKEN", faults.get(0) + (more > 0 ? " (and " + more + " more)" : ""), "");
+        }
         int mtu = host.mtu(overlay.address()).orElse(0);
         return new PathCheck(SystemWire.of(map, overlay), overlay, mtu).all(map);
     }
@@ -258,6 +333,7 @@ public final class OverlayNetworks implements NetworkDriver, Departure {
     private void followAll(Step step) {
         follow(map -> {
             step.with(map);
+            repairRunningTasks();
             failure = "";
         });
     }
@@ -311,11 +387,20 @@ public final class OverlayNetworks implements NetworkDriver, Departure {
     /** Names and warnings follow what is there. */
     private void tell() {
         names.serve(Optional.ofNullable(server), plane.overlays());
+        if (plane.nameServerListensOn(names.port())) {
+            changed();
+        }
         standalone.on(plane.overlays());
         Stream<String> late =
                 failure.isEmpty() ? Stream.empty() : Stream.of("overlay networks are not up to date: " + failure);
         check.report(
-                Stream.of(late, ports.warnings().stream(), names.warnings().stream(), plane.warnings().stream())
+                Stream.of(
+                                late,
+                                ports.warnings().stream(),
+                                names.warnings().stream(),
+                                plane.warnings().stream(),
+                                standalone.warnings().stream(),
+                                interfaces.warnings().stream())
                         .flatMap(lines -> lines)
                         .toList(),
                 ports.taken());

@@ -124,7 +124,7 @@ record PathCheck(Wire wire, Overlay overlay, int mtu) {
                     + " try \"ethtool -K LINK tx-checksum-ip-generic off\" on both hosts";
         } else {
             reached = false;
-            trouble = Ipv4.parse(host.dataAddress()).filter(wire::pings).isPresent()
+            trouble = Ipv4.parse(host.dataAddress()).filter(wire::pingsDirectly).isPresent()
                     ? "the hosts reach each other, but not over UDP port " + overlay.wirePort()
                             + ": let it pass their firewalls"
                     : "the hosts do not reach each other's data addresses, which \"node inspect\" shows";

@@ -1,6 +1,7 @@
 package org.skep.overlay;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Map.Entry;
@@ -46,7 +47,10 @@ record RuleTable(String table, Map<String, Elements> collections, Map<String, Ch
             if (targets.isEmpty()) {
                 return new Chain("", List.of());
             }
-            StringBuilder rule = new StringBuilder(condition + "dnat to numgen inc mod " + targets.size() + " map { ");
+            // nft 0.9.8 cannot infer the type of targets with ports.
+            String type = targets.iterator().next().contains(" . ") ? "ip addr . port " : "";
+            StringBuilder rule =
+                    new StringBuilder(condition + "dnat " + type + "to numgen inc mod " + targets.size() + " map { ");
             int number = 0;
             for (String target : targets) {
                 rule.append(number == 0 ? "" : ", ")
@@ -72,6 +76,30 @@ record RuleTable(String table, Map<String, Elements> collections, Map<String, Ch
             text.append("  }\n");
         });
         return text.append("}\n").toString();
+    }
+
+    /** Compares the kernel's table with this one. Lists the whole table, so it is too slow to run every few seconds. */
+    List<String> faults(Host host) throws InterruptedException {
+        if (!host.run("", "nft", "list", "chains", table.split(" ")[0]).contains("table " + table + " {")) {
+            return List.of("nftables table " + table + " is missing");
+        }
+        // With -a, the first line of each chain and the last line of each rule end in a handle.
+        Map<String, Integer> rules = new HashMap<>();
+        String chain = "";
+        for (String line :
+                host.run("", "nft", "-a", "list", "table", table).lines().toList()) {
+            if (line.startsWith("\tchain ")) {
+                chain = line.split(" ")[1];
+            } else if (line.startsWith("\t\t") && line.contains(" # handle ")) {
+                rules.merge(chain, 1, Integer::sum);
+            }
+        }
+        return chains.entrySet().stream()
+                .filter(entry -> rules.getOrDefault(entry.getKey(), 0)
+                        < entry.getValue().rules().size())
+                .limit(1)
+                .map(entry -> "rules are missing from chain " + entry.getKey() + " of nftables table " + table)
+                .toList();
     }
 
     /** Leads from another table, with the same collections, to this one, in one step; empty if there is nothing to do. */

@@ -26,6 +26,7 @@ final class ServicePart {
     private final Map<String, Chain> chains = new HashMap<>();
     private final Map<String, LinkEntries> links = new HashMap<>();
     private final Set<String> outsideHosts = new TreeSet<>();
+    private final Set<Ipv4> publishedSubnets = new HashSet<>();
 
     ServicePart(Optional<Service> service, List<Task> tasks, Setting setting) {
         this.setting = setting;
@@ -76,6 +77,11 @@ final class ServicePart {
                 .toList();
     }
 
+    /** The subnets of all networks of the tasks behind its published ports. */
+    Set<Ipv4> publishedSubnets() {
+        return publishedSubnets;
+    }
+
     /** Hosts with tasks that are reached through a port of theirs. */
     Set<String> outsideHosts() {
         return outsideHosts;
@@ -112,7 +118,12 @@ final class ServicePart {
         add("reach", "\"" + overlay.bridge() + "\" . " + text, "");
         add("virtual", text, "");
         add("vips", text, "goto " + chain);
-        chains.put(chain, Chain.inTurn("", backends));
+        // Without a task, the connection goes to this host, which rejects it.
+        chains.put(
+                chain,
+                backends.isEmpty()
+                        ? new Chain("", List.of("dnat to " + overlay.address().address()))
+                        : Chain.inTurn("", backends));
     }
 
     private void publishedPort(PublishedPort published) {
@@ -126,6 +137,9 @@ final class ServicePart {
                 setting.ingress()
                         .flatMap(overlay -> address(task, overlay))
                         .ifPresent(address -> inside.add(address.address() + " . " + published.target()));
+                task.networks().values().stream()
+                        .flatMap(network -> network.address().flatMap(Ipv4::parse).stream())
+                        .forEach(address -> publishedSubnets.add(address.network()));
             }
         }
         String key = port.protocolName() + " . " + port.number();

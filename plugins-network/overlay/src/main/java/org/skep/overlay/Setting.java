@@ -17,6 +17,7 @@ import org.skep.api.network.NetworkMap.Host;
  * @param overlays that are there on this host
  * @param held published ports that this host answers on
  * @param nameServers that containers ask if nobody tells them otherwise
+ * @param nameServerPort on which this host's DNS server listens
  * @param containers of this host that are no tasks
  */
 record Setting(
@@ -26,6 +27,7 @@ record Setting(
         List<Overlay> overlays,
         Set<Port> held,
         List<String> nameServers,
+        int nameServerPort,
         ContainerFacts containers) {
 
     static Setting of(
@@ -33,11 +35,13 @@ record Setting(
             Collection<Overlay> overlays,
             Set<Port> held,
             List<String> nameServers,
+            int nameServerPort,
             ContainerFacts containers) {
         Map<String, String> data = new HashMap<>();
         map.hosts().forEach((id, host) -> Ipv4.parse(host.dataAddress())
                 .ifPresent(address -> data.put(id, address.address())));
-        return new Setting(map.nodeId(), map.hosts(), data, List.copyOf(overlays), held, nameServers, containers);
+        return new Setting(
+                map.nodeId(), map.hosts(), data, List.copyOf(overlays), held, nameServers, nameServerPort, containers);
     }
 
     Optional<Overlay> ingress() {

@@ -45,6 +45,8 @@ final class StandaloneContainers implements AutoCloseable {
     private final DriverThread thread;
     private final Consumer<List<JoinedContainer>> joined;
     private final Consumer<ContainerFacts> facts;
+    private final Consumer<String> resumed;
+    private volatile List<String> withoutDns = List.of();
     private final AtomicBoolean waiting = new AtomicBoolean();
     private Map<String, Overlay> overlays = Map.of();
     private Closeable events = () -> {};
@@ -53,12 +55,15 @@ final class StandaloneContainers implements AutoCloseable {
      * @param thread does all the work
      * @param joined told of all, each time
      * @param facts told what follows for this host, each time
+     * @param resumed see {@link Containers#follow}
      */
     StandaloneContainers(
             Containers engine,
             DriverThread thread,
             Consumer<List<JoinedContainer>> joined,
-            Consumer<ContainerFacts> facts) {
+            Consumer<ContainerFacts> facts,
+            Consumer<String> resumed) {
+        this.resumed = resumed;
         this.engine = engine;
         this.thread = thread;
         this.joined = joined;
@@ -68,7 +73,7 @@ final class StandaloneContainers implements AutoCloseable {
 
     private void listen() {
         try {
-            events = engine.follow(this::changed, () -> thread.later(this::listen, RETRY));
+            events = engine.follow(this::changed, resumed, () -> thread.later(this::listen, RETRY));
         } catch (SkepException away) {
             LOG.debug("The Docker Engine says nothing of containers", away);
             thread.later(this::listen, RETRY);
@@ -91,25 +96,41 @@ final class StandaloneContainers implements AutoCloseable {
         }
     }
 
-    private void look() {
+    List<String> warnings() {
+        List<String> names = withoutDns;
+        return names.isEmpty()
+                ? List.of()
+                : List.of("container " + names.get(0) + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "")
+                        + " cannot resolve names on overlay networks: with Docker Engine 28 or later, create containers through"
+                        + " Skep's API socket, or pass the network's gateway as --dns");
+    }
+
+    /** Reads the engine's containers now. Called by the thread. */
+    void look() {
         waiting.set(false);
         try {
             List<JoinedContainer> all = new ArrayList<>();
             Set<Asker> askers = new TreeSet<>(Comparator.comparing(Asker::elsewhere));
             Map<String, String> hardware = new TreeMap<>();
+            List<String> bypassing = new ArrayList<>();
             for (Standalone container : overlays.isEmpty() ? List.<Standalone>of() : engine.on(overlays.keySet())) {
                 Map<String, Attachment> networks = admitted(container);
                 if (!networks.isEmpty()) {
                     all.add(new JoinedContainer(container.id(), container.name(), container.hostname(), networks));
                     container.elsewhere().forEach(address -> askers.add(asker(address, networks)));
                     hardware.putAll(container.hardware());
+                    if (container.bypassesDns()) {
+                        bypassing.add(container.name());
+                    }
                 }
             }
             joined.accept(List.copyOf(all));
             hardware.entrySet().removeIf(known -> Ipv4.parse(known.getKey())
                     .filter(address -> address.mac().equals(known.getValue()))
                     .isPresent());
-            facts.accept(new ContainerFacts(askers, hardware));
+            withoutDns = List.copyOf(bypassing);
+            Set<String> proxied = overlays.isEmpty() ? Set.of() : engine.proxiedPorts(overlays.keySet());
+            facts.accept(new ContainerFacts(askers, hardware, proxied));
         } catch (SkepException away) {
             LOG.debug("It is not known which containers are on the swarm's networks", away);
         }
@@ -122,7 +143,7 @@ final class StandaloneContainers implements AutoCloseable {
                 .orElseThrow();
         Ipv4 own =
                 networks.get(overlay.networkId()).address().flatMap(Ipv4::parse).orElseThrow();
-        return new Asker(elsewhere, own.address(), overlay.address().address());
+        return new Asker(elsewhere, own.address());
     }
 
     /** @return by network ID */

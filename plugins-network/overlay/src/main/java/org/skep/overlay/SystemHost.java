@@ -120,6 +120,11 @@ final class SystemHost implements Host {
     }
 
     @Override
+    public Optional<String> read(Path path) {
+        return Optional.of(String.join("\n", lines(path))).filter(text -> !text.isEmpty());
+    }
+
+    @Override
     public void set(Path path, String value) {
         try {
             Files.writeString(path, value);

@@ -6,6 +6,7 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
@@ -28,7 +29,7 @@ import org.xbill.DNS.Type;
 /**
  * The sockets of this machine.
  *
- * @param own address of this host on the network
+ * @param own the address from which this host reaches the network
  * @param port of name servers
  * @param question that name servers there can answer
  */
@@ -47,7 +48,7 @@ record SystemWire(Ipv4 own, int port, Record question) implements Wire {
     /** @return one that asks for a service there, if there is any */
     static SystemWire of(NetworkMap map, Overlay overlay) {
         return new SystemWire(
-                overlay.address(),
+                Ipv4.parse(PolicyRouting.SOURCE).orElseThrow(),
                 53,
                 map.services().values().stream()
                         .filter(service -> service.networks().containsKey(overlay.networkId()))
@@ -116,6 +117,15 @@ record SystemWire(Ipv4 own, int port, Record question) implements Wire {
 
     @Override
     public boolean pings(Ipv4 host) {
+        try {
+            return address(host).isReachable(NetworkInterface.getByInetAddress(address(own)), 0, 2 * PATIENCE_MILLIS);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public boolean pingsDirectly(Ipv4 host) {
         try {
             return address(host).isReachable(2 * PATIENCE_MILLIS);
         } catch (IOException e) {

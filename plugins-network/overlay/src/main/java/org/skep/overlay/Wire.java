@@ -17,8 +17,11 @@ interface Wire {
     /** Whether the host takes or refuses connections there. */
     boolean hearsTcp(Ipv4 host);
 
-    /** Whether a host answers, on any network. */
+    /** Whether a host answers pings on the overlay network. */
     boolean pings(Ipv4 host);
+
+    /** Whether a host answers pings at its real address. */
+    boolean pingsDirectly(Ipv4 host);
 
     /** @param names whether the host knows the names of the swarm */
     record Answer(Duration roundTrip, boolean names) {}

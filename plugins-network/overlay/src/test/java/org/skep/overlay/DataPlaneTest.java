@@ -107,7 +107,7 @@ class DataPlaneTest {
         swarm.networks.put(new Service("log", "log", Map.of(), List.of(new PublishedPort(Protocol.UDP, 514, port))));
         plane.follow(map());
         plane.follow(map());
-        assertThat(machine.toldNow().lines().filter(line -> line.startsWith("conntrack ")))
+        assertThat(machine.toldNow().lines().filter(line -> line.matches("conntrack -[LD] .*")))
                 .containsExactly(
                         "conntrack -L -f ipv4",
                         "conntrack -L -f ipv4 -p udp",
@@ -144,7 +144,7 @@ class DataPlaneTest {
         swarm.task("c", "one", 22, true);
         plane.follow(map());
         plane.follow(map());
-        assertThat(machine.toldNow().lines().filter(line -> line.startsWith("conntrack ")))
+        assertThat(machine.toldNow().lines().filter(line -> line.matches("conntrack -[LD] .*")))
                 .containsExactlyInAnyOrder(
                         "conntrack -D -f ipv4 -p udp --reply-src 10.0.0.21",
                         "conntrack -D -f ipv4 -p udp --reply-src 10.0.1.21");
@@ -164,7 +164,7 @@ class DataPlaneTest {
                         + connection("192.0.2.1", "172.17.0.2"));
         plane.ensure(map(), SmallSwarm.FRONT);
         plane.follow(map());
-        assertThat(machine.toldNow().lines().filter(line -> line.startsWith("conntrack ")))
+        assertThat(machine.toldNow().lines().filter(line -> line.matches("conntrack -[LD] .*")))
                 .containsExactly("conntrack -L -f ipv4", "conntrack -D -f ipv4 --reply-src 10.0.1.22");
     }
 
@@ -185,7 +185,7 @@ class DataPlaneTest {
         machine.toldNow();
         machine.prints("conntrack -L -f ipv4", "tcp 6 src=10.0.1.11 dst=10.0.1.2 src=10.0.1.107 dst=10.0.1.11 use=1\n");
         plane.follow(map());
-        assertThat(machine.toldNow().lines().filter(line -> line.startsWith("conntrack ")))
+        assertThat(machine.toldNow().lines().filter(line -> line.matches("conntrack -[LD] .*")))
                 .containsExactly("conntrack -L -f ipv4", "conntrack -D -f ipv4 --reply-src 10.0.1.107");
     }
 
@@ -298,7 +298,7 @@ class DataPlaneTest {
         plane.ensure(map(), SmallSwarm.FRONT);
         machine.toldNow();
         plane.watch(map());
-        assertThat(machine.toldNow()).isEqualTo("nft list chains ip\niptables -w -S\n");
+        assertThat(machine.toldNow()).isEqualTo("nft list chains ip\niptables -w -S\nrule show\nroute show table all dev sb9100001\n");
         machine.flush();
         plane.watch(map());
         assertThat(machine.toldNow()).contains("delete table ip skep\ntable ip skep {\n");

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -19,9 +21,10 @@ import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkMap.Attachment;
 
 /** A host with an engine, as far as links are concerned; it remembers what it was told. */
-final class FakeMachine implements Host, Bridges, Containers {
+final class FakeMachine implements Host, Bridges, Containers, Sandboxes {
 
     private static final Pattern ADDED = Pattern.compile("link add (\\S+) ");
+    private static final Pattern CHAIN = Pattern.compile("chain (?:ip6? skep )?(\\w+)");
     private static final Pattern PEER = Pattern.compile("peer (\\S+) endpoint \\S+ allowed-ips (\\S+)");
     private static final Pattern REMOVED = Pattern.compile("peer (\\S+) remove");
 
@@ -43,7 +46,16 @@ final class FakeMachine implements Host, Bridges, Containers {
     private final Map<String, Bridge> bridges = new HashMap<>();
     private final Map<String, String> outputs = new HashMap<>();
     private final Map<String, Standalone> containers = new HashMap<>();
+    /** Routing rules and routes, as {@code ip} lists them, by its flag for the address family. */
+    private final Map<String, Set<String>> routing = Map.of("-4", new LinkedHashSet<>(), "-6", new LinkedHashSet<>());
+
+    final Map<Path, String> settings = new HashMap<>();
+
+    /** By container name. */
+    final Map<String, Sandbox> sandboxes = new ConcurrentHashMap<>();
+
     private Runnable listener = () -> {};
+    private final Set<String> chains = new HashSet<>();
     private int number;
     private boolean table;
     private boolean ipv6Table;
@@ -89,6 +101,9 @@ final class FakeMachine implements Host, Bridges, Containers {
             throw SkepException.external(REFUSED, command[0] + ": not permitted", "", null);
         }
         told.add(input.isEmpty() ? words + "\n" : input);
+        if (command[0].equals("nft")) {
+            CHAIN.matcher(input).results().forEach(chain -> chains.add(chain.group(1)));
+        }
         Matcher added = ADDED.matcher(input);
         while (added.find()) {
             links.put(added.group(1), ++number);
@@ -103,6 +118,15 @@ final class FakeMachine implements Host, Bridges, Containers {
         }
         if (words.startsWith("ip link del ")) {
             links.remove(command[3]);
+        }
+        if (words.matches("ip -[46] -batch -")) {
+            return route(routing.get(command[1]), input);
+        }
+        if (words.startsWith("nft -c ")) {
+            return "";
+        }
+        if (words.startsWith("nft -a list table ")) {
+            return outputs.getOrDefault(words, fullChains());
         }
         if (command[0].equals("nft") && input.contains("table ip6 ")) {
             ipv6Table = !input.startsWith("delete table");
@@ -128,6 +152,33 @@ final class FakeMachine implements Host, Bridges, Containers {
                         .collect(Collectors.joining());
             default -> outputs.getOrDefault(words, "");
         };
+    }
+
+    private static String route(Set<String> listing, String commands) {
+        for (String line : commands.lines().toList()) {
+            if (line.startsWith("rule add ")) {
+                listing.add(line.split(" ")[3] + ":\tlookup 5100");
+            } else if (line.startsWith("rule del ")) {
+                listing.remove(line.split(" ")[3] + ":\tlookup 5100");
+            } else if (line.startsWith("route replace ")) {
+                listing.add(line.substring("route replace ".length()) + " scope link");
+            } else if (line.startsWith("route flush table main")) {
+                listing.removeIf(route -> route.contains("proto kernel"));
+            }
+        }
+        return commands.contains(" show") ? String.join("\n", listing) : "";
+    }
+
+    /** The IPv4 routing rules and routes, for a test to change. */
+    synchronized Set<String> routes() {
+        return routing.get("-4");
+    }
+
+    /** Every chain that was ever written, with more rules than any has. */
+    private String fullChains() {
+        return chains.stream()
+                .map(chain -> "\tchain " + chain + " { # handle 1\n" + "\t\taccept # handle 2\n".repeat(50))
+                .collect(Collectors.joining());
     }
 
     /** A public key of a form that WireGuard takes. */
@@ -165,7 +216,34 @@ final class FakeMachine implements Host, Bridges, Containers {
 
     @Override
     public synchronized void set(Path path, String value) {
+        if (refused.contains(path.toString())) {
+            throw SkepException.external(REFUSED, path + ": read-only file system", "", null);
+        }
         told.add(path + " = " + value + "\n");
+        settings.put(path, value);
+    }
+
+    @Override
+    public synchronized Optional<String> read(Path path) {
+        return Optional.ofNullable(settings.get(path));
+    }
+
+    @Override
+    public List<String> tasksOn(String network) {
+        return sandboxes.values().stream()
+                .filter(sandbox -> sandbox.endpoints().containsKey(network))
+                .map(Sandbox::name)
+                .toList();
+    }
+
+    @Override
+    public Optional<Sandbox> sandbox(String container) {
+        return Optional.ofNullable(sandboxes.get(container));
+    }
+
+    @Override
+    public Set<String> proxiedPorts(Set<String> networks) {
+        return Set.of();
     }
 
     @Override
@@ -215,7 +293,8 @@ final class FakeMachine implements Host, Bridges, Containers {
     void join(String container, String network, Attachment place) {
         synchronized (this) {
             containers.put(
-                    container, new Standalone(container, container, "", Map.of(network, place), Map.of(), List.of()));
+                    container,
+                    new Standalone(container, container, "", Map.of(network, place), Map.of(), List.of(), false));
         }
         listener.run();
     }
@@ -240,7 +319,7 @@ final class FakeMachine implements Host, Bridges, Containers {
     }
 
     @Override
-    public synchronized Closeable follow(Runnable changed, Runnable ended) {
+    public synchronized Closeable follow(Runnable changed, Consumer<String> resumed, Runnable ended) {
         listener = changed;
         return () -> {};
     }

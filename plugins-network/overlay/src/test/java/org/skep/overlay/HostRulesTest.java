@@ -29,7 +29,7 @@ class HostRulesTest {
                 .contains("elements = { 10.0.1.2 : goto vip_10_0_1_2 }")
                 .contains("dnat to numgen inc mod 2 map { 0 : 10.0.1.11, 1 : 10.0.1.21 }")
                 .contains("elements = { tcp . 8080 : goto tcp_8080 }")
-                .contains("dnat to numgen inc mod 2 map { 0 : 10.0.0.11 . 80, 1 : 10.0.0.21 . 80 }");
+                .contains("dnat ip addr . port to numgen inc mod 2 map { 0 : 10.0.0.11 . 80, 1 : 10.0.0.21 . 80 }");
     }
 
     @Test
@@ -52,10 +52,10 @@ class HostRulesTest {
         assertThat(rules.collections().get("lookups").values())
                 .containsEntry("\"sb9100001\" . 10.0.1.241", "goto names_9100001");
         assertThat(rules.chains().get("names_9100001").rules())
-                .containsExactly(
-                        "socket transparent 0 accept",
+                .containsSubsequence(
+                        "meta l4proto { tcp, udp } socket transparent 0 dnat to 169.254.51.1:2353",
                         "meta l4proto { tcp, udp } dnat to numgen inc mod 1 map { 0 : 10.0.1.242 }");
-        assertThat(rules.chains().get("early").rules()).last().asString().endsWith("jump unheard");
+        assertThat(rules.chains().get("early").rules()).last().asString().endsWith("jump dns_zone");
     }
 
     @Test
@@ -65,16 +65,35 @@ class HostRulesTest {
         assertThat(rules().chains().get("pre").rules())
                 .first()
                 .isEqualTo("iifname \"sb9100001\" ip saddr 10.0.1.64/28 ip daddr { 192.0.2.53 }"
-                        + " meta l4proto { tcp, udp } th dport 53 dnat to 10.0.1.241");
+                        + " meta l4proto { tcp, udp } th dport 53 dnat to 169.254.51.1:2353");
 
         containers = new ContainerFacts(
-                Set.of(new Asker("172.17.0.2", "10.0.1.65", "10.0.1.241")), Map.of("10.0.1.65", "02:00:00:00:00:01"));
+                Set.of(new Asker("172.17.0.2", "10.0.1.65")), Map.of("10.0.1.65", "02:00:00:00:00:01"), Set.of());
         assertThat(rules().collections().get("hardware").values()).containsEntry("10.0.1.65", "02:00:00:00:00:01");
         assertThat(rules().chains().get("pre").rules()).anyMatch(rule -> rule.startsWith("ip saddr 172.17.0.2 "));
         assertThat(rules().chains().get("arrived").rules())
                 .singleElement()
                 .asString()
                 .endsWith(" snat to 10.0.1.65");
+    }
+
+    @Test
+    void hidesOnlyClientsThatATaskCouldNotAnswer() {
+        swarm.web();
+        swarm.task("b", "two", 21, true);
+        assertThat(rules().chains().get("post").rules())
+                .contains("ct mark & 0x1000000 == 0 ct status dnat ip saddr { 10.0.0.0/24, 10.0.1.0/24, 127.0.0.0/8 }"
+                        + " oifname \"sb9100000\" snat to 10.0.0.241");
+    }
+
+    @Test
+    void leavesTheHostsOwnConnectionsToAVirtualIpAlone() {
+        swarm.web();
+        assertThat(rules().chains().get("output").rules())
+                .filteredOn(rule -> rule.contains("@vips"))
+                .singleElement()
+                .asString()
+                .startsWith("ip saddr 169.254.51.1 ");
     }
 
     @Test
@@ -109,7 +128,7 @@ class HostRulesTest {
 
         swarm.task("a", "one", 11, true);
         assertThat(rules(held).chains().get("udp_8125").rules())
-                .containsExactly("meta l4proto udp dnat to numgen inc mod 1 map { 0 : 10.0.0.11 . 80 }");
+                .containsExactly("meta l4proto udp dnat ip addr . port to numgen inc mod 1 map { 0 : 10.0.0.11 . 80 }");
     }
 
     @Test
@@ -121,7 +140,7 @@ class HostRulesTest {
         swarm.task("b", "two", 21, true);
         assertThat(rules().since(before)).isEqualTo("""
                 flush chain ip skep tcp_8080
-                add rule ip skep tcp_8080 meta l4proto tcp dnat to numgen inc mod 2 map { 0 : 10.0.0.11 . 80, 1 : 10.0.0.21 . 80 }
+                add rule ip skep tcp_8080 meta l4proto tcp dnat ip addr . port to numgen inc mod 2 map { 0 : 10.0.0.11 . 80, 1 : 10.0.0.21 . 80 }
                 flush chain ip skep vip_10_0_1_2
                 add rule ip skep vip_10_0_1_2 dnat to numgen inc mod 2 map { 0 : 10.0.1.11, 1 : 10.0.1.21 }
                 """);
@@ -141,7 +160,8 @@ class HostRulesTest {
     }
 
     private RuleTable rules(Set<Port> held) {
-        Setting setting = Setting.of(swarm.networks.now(), overlays(), held, List.of("192.0.2.53"), containers);
+        Setting setting = Setting.of(
+                swarm.networks.now(), overlays(), held, List.of("192.0.2.53"), NamesOnBridges.PORT, containers);
         return HostRules.of(setting, services.of(swarm.networks.now(), setting));
     }
 

@@ -48,7 +48,7 @@ class Ipv6PlaneTest {
                 .contains("link set sb9100002 type bridge nf_call_ip6tables 1\n")
                 .contains("neigh replace fd00:2:0:0:0:0:0:15 lladdr 02:42:0a:00:02:15 dev sv9100002 nud permanent\n")
                 .contains("neigh replace fd00:2:0:0:0:0:0:f2 lladdr 02:42:0a:00:02:f2 dev sv9100002 nud permanent\n")
-                .contains("addr replace fd00:2:0:0:0:0:0:2/128 dev sb9100002 nodad\n")
+                .contains("addr replace fd00:2:0:0:0:0:0:2/128 dev sb9100002 nodad noprefixroute\n")
                 .doesNotContain("fd00:2:0:0:0:0:0:b lladdr");
 
         swarm.networks.remove("b");
@@ -69,7 +69,7 @@ class Ipv6PlaneTest {
 
         machine.prints("ip -6 -o addr show dev sb9100002", "7: sb9100002 inet6 fd00:2::f1/64 scope global\n");
         plane.check(map());
-        assertThat(machine.toldNow()).contains("addr replace fd00:2:0:0:0:0:0:2/128 dev sb9100002 nodad\n");
+        assertThat(machine.toldNow()).contains("addr replace fd00:2:0:0:0:0:0:2/128 dev sb9100002 nodad noprefixroute\n");
     }
 
     @Test
@@ -79,7 +79,7 @@ class Ipv6PlaneTest {
                 .contains("table ip6 skep {\n")
                 .contains("elements = { fd00:2:0:0:0:0:0:2 : goto vip_fd00_2_0_0_0_0_0_2 }")
                 .contains("dnat to numgen inc mod 2 map { 0 : fd00:2:0:0:0:0:0:15, 1 : fd00:2:0:0:0:0:0:b }")
-                .contains("ip6 saddr @virtual oifname \"sb9100002\" snat to fd00:2:0:0:0:0:0:f1");
+                .contains("ip6 saddr . ip6 daddr @self oifname \"sb9100002\" snat to fd00:2:0:0:0:0:0:f1");
     }
 
     @Test
@@ -96,7 +96,7 @@ class Ipv6PlaneTest {
         plane.follow(map());
         assertThat(machine.toldNow()).contains("neigh replace fd00:2:0:0:0:0:f:ffe0 lladdr 02:42:0a:00:02:51 ");
 
-        plane.serve(map(), new ContainerFacts(Set.of(), Map.of("fd00:2::f:fff0", "02:00:00:00:00:01")));
+        plane.serve(map(), new ContainerFacts(Set.of(), Map.of("fd00:2::f:fff0", "02:00:00:00:00:01"), Set.of()));
         assertThat(machine.toldNow()).contains("add element ip6 skep hardware { fd00:2::f:fff0 : 02:00:00:00:00:01 }");
     }
 

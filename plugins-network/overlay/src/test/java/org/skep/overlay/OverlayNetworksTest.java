@@ -45,7 +45,7 @@ class OverlayNetworksTest extends SwarmNetworkDriverContract {
     private OverlayNetworks driver = start();
 
     private OverlayNetworks start() {
-        OverlayNetworks started = new OverlayNetworks(machine, machine, machine, check, keys);
+        OverlayNetworks started = new OverlayNetworks(machine, machine, machine, machine, check, keys);
         started.setSwarm(swarm.networks);
         return started;
     }

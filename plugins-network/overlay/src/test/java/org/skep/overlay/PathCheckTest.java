@@ -84,6 +84,11 @@ class PathCheckTest {
         }
 
         @Override
+        public boolean pingsDirectly(Ipv4 host) {
+            return pings(host);
+        }
+
+        @Override
         public boolean pings(Ipv4 host) {
             return present.contains("pings " + host.address());
         }

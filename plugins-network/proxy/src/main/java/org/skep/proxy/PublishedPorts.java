@@ -173,7 +173,15 @@ public final class PublishedPorts implements HostNetworking {
             throw new IOException("it takes TCP and UDP only");
         }
         return door.protocol() == Protocol.TCP
-                ? new TcpPort(loop, buffer, budget, door.address())
-                : new UdpPort(loop, buffer, budget, clock, door.address());
+                ? new TcpPort(loop, buffer, budget, door.address(), source())
+                : new UdpPort(loop, buffer, budget, clock, door.address(), source());
+    }
+
+    /** The address from which the network driver routes connections to tasks; null if any address works. */
+    private InetSocketAddress source() {
+        ServiceReference<NetworkDriver> driver = dataPlane;
+        return driver != null && driver.getProperty(NetworkDriver.SOURCE_ADDRESS) instanceof String address
+                ? new InetSocketAddress(address, 0)
+                : null;
     }
 }

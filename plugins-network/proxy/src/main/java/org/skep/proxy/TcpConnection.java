@@ -23,6 +23,7 @@ final class TcpConnection {
     private final ByteBuffer buffer;
     private final SocketChannel client;
     private final Deque<InetSocketAddress> places;
+    private final InetSocketAddress source;
     private final Consumer<TcpConnection> ended;
     private SocketChannel task;
     private SelectionKey clientKey;
@@ -34,13 +35,16 @@ final class TcpConnection {
     /**
      * @param buffer shared by all connections of the loop
      * @param places to try, in this order
+     * @param source to connect from; null for any
      */
     TcpConnection(
             EventLoop loop,
             ByteBuffer buffer,
             SocketChannel client,
             Deque<InetSocketAddress> places,
+            InetSocketAddress source,
             Consumer<TcpConnection> ended) {
+        this.source = source;
         this.loop = loop;
         this.buffer = buffer;
         this.client = client;
@@ -54,6 +58,9 @@ final class TcpConnection {
             InetSocketAddress place = places.remove();
             try {
                 task = SocketChannel.open();
+                if (source != null) {
+                    task.bind(source);
+                }
                 taskKey = loop.register(task, SelectionKey.OP_CONNECT, this::connected);
                 if (task.connect(place)) {
                     connected();

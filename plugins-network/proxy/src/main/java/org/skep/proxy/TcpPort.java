@@ -23,12 +23,16 @@ final class TcpPort implements ServedPort {
     private final EventLoop loop;
     private final ByteBuffer buffer;
     private final Budget budget;
+    private final InetSocketAddress source;
     private final ServerSocketChannel door = ServerSocketChannel.open();
     private final SelectionKey key;
     private final Turns turns = new Turns();
     private final Set<TcpConnection> connections = new HashSet<>();
 
-    TcpPort(EventLoop loop, ByteBuffer buffer, Budget budget, InetSocketAddress address) throws IOException {
+    /** @param source to connect to tasks from; null for any */
+    TcpPort(EventLoop loop, ByteBuffer buffer, Budget budget, InetSocketAddress address, InetSocketAddress source)
+            throws IOException {
+        this.source = source;
         this.loop = loop;
         this.buffer = buffer;
         this.budget = budget;
@@ -66,7 +70,7 @@ final class TcpPort implements ServedPort {
     private void accept() {
         try {
             for (SocketChannel client = door.accept(); client != null; client = door.accept()) {
-                TcpConnection connection = new TcpConnection(loop, buffer, client, turns.take(), this::ended);
+                TcpConnection connection = new TcpConnection(loop, buffer, client, turns.take(), source, this::ended);
                 if (budget.take()) {
                     connections.add(connection);
                     connection.connect();

@@ -34,6 +34,7 @@ final class UdpPort implements ServedPort {
     private final ByteBuffer buffer;
     private final Budget budget;
     private final LongSupplier clock;
+    private final InetSocketAddress source;
     private final DatagramChannel door = DatagramChannel.open();
 
     /** At single addresses of this host, as far as there is room. The other one has what else comes, such as broadcasts. */
@@ -48,9 +49,19 @@ final class UdpPort implements ServedPort {
     /** @param door through which it came, and expects its answers */
     private record Client(SocketAddress address, DatagramChannel door) {}
 
-    /** @param clock in nanoseconds */
-    UdpPort(EventLoop loop, ByteBuffer buffer, Budget budget, LongSupplier clock, InetSocketAddress address)
+    /**
+     * @param clock in nanoseconds
+     * @param source to send to tasks from; null for any
+     */
+    UdpPort(
+            EventLoop loop,
+            ByteBuffer buffer,
+            Budget budget,
+            LongSupplier clock,
+            InetSocketAddress address,
+            InetSocketAddress source)
             throws IOException {
+        this.source = source;
         this.loop = loop;
         this.buffer = buffer;
         this.budget = budget;
@@ -205,7 +216,7 @@ final class UdpPort implements ServedPort {
 
         void begin() throws IOException {
             try {
-                task.connect(place);
+                task.bind(source).connect(place);
                 loop.register(task, SelectionKey.OP_READ, this::answer);
             } catch (IOException e) {
                 end();

@@ -1,12 +1,19 @@
 package org.skep.api.network;
 
 import java.util.List;
+import org.skep.api.runtime.TaskDescription;
 
 /**
  * Makes networks available on this node. Register it as a component with the property {@code skep.driver=<name>}.
  * Methods may be called from several threads at once, never at once for the same network, and may block.
  */
 public interface NetworkDriver {
+
+    /**
+     * An optional service property: the local address that a socket of this host must bind to in order to reach tasks. Needed
+     * by drivers that keep their subnets out of the host's main routing table.
+     */
+    String SOURCE_ADDRESS = "skep.source.address";
 
     /**
      * Checks a network before it is created.
@@ -57,6 +64,14 @@ public interface NetworkDriver {
     default List<HostPath> check(NetworkDescription network) throws InterruptedException {
         return List.of();
     }
+
+    /**
+     * Checks that a task which has just started is connected as the driver requires. Called once for each driver of the task's
+     * networks, before the task counts as running.
+     *
+     * @throws org.skep.api.SkepException the task is stopped, and fails with that message
+     */
+    default void verify(TaskDescription task) throws InterruptedException {}
 
     /** A task on this host has been connected to the network and started, or was found running after a restart. */
     default void connected(NetworkDescription network, String taskId) {}

@@ -47,7 +47,14 @@ final class NetworkCheck {
                 .setNetworkId(network.getId())
                 .setDriver(network.getDriverState().getName())
                 .build();
-        return paths(hosts, hosts.size() < 2 ? Map.of() : ask(hosts, question));
+        Map<String, PathAnswer> answers = hosts.isEmpty() ? Map.of() : ask(hosts, question);
+        if (hosts.size() == 1) {
+            // There is no path to report the host's own faults on.
+            answers.values().stream().map(PathAnswer::getProblem).filter(problem -> !problem.isEmpty()).findFirst().ifPresent(problem -> {
+                throw SkepException.resource("NETWORK_TROUBLE", problem, "", null);
+            });
+        }
+        return paths(hosts, answers);
     }
 
     private Map<String, PathAnswer> ask(List<Node> hosts, PathQuestion question) {

@@ -27,7 +27,8 @@ class RequestMutationTest {
     private static final long FIRST_SEED = Long.getLong("skep.seed", 1);
 
     private static final Caller ALICE = new Caller("alice", () -> Role.ADMIN, "test");
-    private static final Pattern STATUS = Pattern.compile("^HTTP/1\\.[01] (\\d{3}) ", Pattern.MULTILINE | Pattern.UNIX_LINES);
+    private static final Pattern STATUS =
+            Pattern.compile("^HTTP/1\\.[01] (\\d{3}) ", Pattern.MULTILINE | Pattern.UNIX_LINES);
 
     private static final List<String> VALID = List.of(
             "GET /v1.41/services?filters=%7B%22name%22%3A%5B%22a+b%22%5D%7D&x HTTP/1.1\r\nHost: docker\r\n\r\n",

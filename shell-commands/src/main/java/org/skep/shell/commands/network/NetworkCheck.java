@@ -56,7 +56,7 @@ public final class NetworkCheck implements ShellCommand {
     public Outcome run(Session session) {
         List<NetworkPath> paths = control.networks().check(network);
         if (paths.isEmpty()) {
-            session.err().print("fewer than two hosts have tasks on network " + network + ": nothing to check\n");
+            session.err().print("fewer than two hosts have tasks on network " + network + ": no paths to check\n");
             session.err().flush();
         }
         Map<String, String> hosts = control.nodes().list().stream()

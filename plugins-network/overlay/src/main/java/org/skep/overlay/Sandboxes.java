@@ -1,0 +1,28 @@
+package org.skep.overlay;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The network namespaces of the engine's task containers. Thread-safe. */
+interface Sandboxes {
+
+    /** The IDs of the running task containers on a network, which is given by its name in the engine. */
+    List<String> tasksOn(String network);
+
+    /** Empty if the container does not run. */
+    Optional<Sandbox> sandbox(String container);
+
+    /**
+     * A container's network setup, as the engine reports it.
+     *
+     * @param namespace empty if the container's runtime has its own network stack, as gVisor does
+     * @param endpoints by the engine's name for the network
+     * @param gateways of all its networks
+     */
+    record Sandbox(String name, Optional<Path> namespace, Map<String, Endpoint> endpoints, Set<String> gateways) {}
+
+    record Endpoint(Ipv4 address, String mac) {}
+}
