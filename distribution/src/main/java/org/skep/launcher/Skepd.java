@@ -34,7 +34,8 @@ public final class Skepd {
     /** Shows only the first unknown argument, and not its value: the rest may contain a join token. */
     static String usageError(ParameterException e) {
         String help = " (see 'skepd --help')";
-        if (!(e instanceof UnmatchedArgumentException unmatched) || unmatched.getUnmatched().isEmpty()) {
+        if (!(e instanceof UnmatchedArgumentException unmatched)
+                || unmatched.getUnmatched().isEmpty()) {
             return e.getMessage().lines().findFirst().orElse("") + help;
         }
         String first = unmatched.getUnmatched().get(0).split("=", 2)[0].replaceFirst("SWMTKN-.*", "SWMTKN-...");

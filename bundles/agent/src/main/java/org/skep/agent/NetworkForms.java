@@ -100,7 +100,11 @@ final class NetworkForms {
         }
         NamedService told = assignment.getNamedService();
         return Optional.of(new NetworkMap.Service(
-                told.getId(), told.getName(), attachments(told.getNetworksMap()), ports(told.getPortsList()), told.getStack()));
+                told.getId(),
+                told.getName(),
+                attachments(told.getNetworksMap()),
+                ports(told.getPortsList()),
+                told.getStack()));
     }
 
     static Optional<NetworkMap.Task> task(Assignment assignment) {

@@ -215,7 +215,7 @@ final class TaskDescriptions {
                         network.getSpansSwarm() ? List.of() : aliases(attachment, record.getTask(), taskName),
                         attachment.getAddressesList(),
                         network.getSpec().getIngress(),
- attachment.getDriverAttachmentOptsMap()));
+                        attachment.getDriverAttachmentOptsMap()));
             }
         }
         return connections;

@@ -1,7 +1,5 @@
 package org.skep.agent;
 
-import org.skep.api.runtime.RuntimeDriver;
-import org.skep.api.SkepException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -10,7 +8,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.skep.agent.TaskStep.Act;
 import org.skep.agent.TaskStep.Outcome;
+import org.skep.api.SkepException;
 import org.skep.api.network.SwarmNetworks;
+import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskExit;
 import org.skep.protocol.Task;

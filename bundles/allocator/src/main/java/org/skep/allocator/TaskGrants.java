@@ -101,8 +101,8 @@ final class TaskGrants implements Backlog.Step {
         if (task.hasEndpoint()) {
             granted.setEndpoint(endpoint(tx, task));
             if (HostPortRanges.appliesTo(task)) {
-                List<PortConfig> ports =
-                        HostPortRanges.select(task, granted.getEndpoint().getPortsList(), tx.tasks().all());
+                List<PortConfig> ports = HostPortRanges.select(
+                        task, granted.getEndpoint().getPortsList(), tx.tasks().all());
                 granted.getEndpointBuilder().clearPorts().addAllPorts(ports);
             }
         }

@@ -27,7 +27,8 @@ public final class SwarmNames {
         if (name.length() <= maxLength) {
             return name;
         }
-        String hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
+        String hash =
+                UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
         return name.substring(0, maxLength - HASH_LENGTH - 1) + "-" + hash.substring(0, HASH_LENGTH);
     }
 }

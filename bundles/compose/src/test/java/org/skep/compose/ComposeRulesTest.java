@@ -62,14 +62,16 @@ class ComposeRulesTest {
     @ParameterizedTest
     @MethodSource("envFiles")
     void readsEnvFiles(String line, String value) {
-        Texts files = Texts.compose("services: {app: {image: a, env_file: vars}}").with("vars", line + "\n");
+        Texts files =
+                Texts.compose("services: {app: {image: a, env_file: vars}}").with("vars", line + "\n");
 
         assertThat(files.container("app").getEnvList()).contains("A=" + value);
     }
 
     @Test
     void reportsTextAfterAQuoteWithoutShowingIt() {
-        Texts files = Texts.compose("services: {app: {image: a, env_file: vars}}").with("vars", "A=\"a\"b\nB='it''s'\n");
+        Texts files =
+                Texts.compose("services: {app: {image: a, env_file: vars}}").with("vars", "A=\"a\"b\nB='it''s'\n");
 
         assertThat(files.problems())
                 .containsExactly(
@@ -91,7 +93,8 @@ class ComposeRulesTest {
                 "${S:-${a.b}}|set"
             })
     void countsBracesInDefaults(String written, String value) {
-        Texts files = Texts.compose("services: {app: {image: a, user: '" + written + "'}}").variable("S", "set");
+        Texts files = Texts.compose("services: {app: {image: a, user: '" + written + "'}}")
+                .variable("S", "set");
 
         assertThat(files.container("app").getUser()).isEqualTo(value);
     }
@@ -109,7 +112,10 @@ class ComposeRulesTest {
     @ParameterizedTest
     @MethodSource("commands")
     void splitsCommands(String command, List<String> words) {
-        assertThat(app(underCompose(withCommand(command))).getTask().getContainer().getArgsList())
+        assertThat(app(underCompose(withCommand(command)))
+                        .getTask()
+                        .getContainer()
+                        .getArgsList())
                 .containsExactlyElementsOf(words);
     }
 
@@ -158,14 +164,18 @@ class ComposeRulesTest {
                 .extracting(Mount::getTarget, Mount::getSource)
                 .containsExactly(tuple("/v", "/b"), tuple("/t", ""));
         assertThat(container.getMounts(1).getTmpfsOptions().getSizeBytes()).isEqualTo(2L << 20);
-        assertThat(container.getHost().getDevicesList()).singleElement().matches(device -> device.getSource().equals("/dev/b"));
-        assertThat(container.getSecretsList()).singleElement().matches(secret -> secret.getSecretName().equals("two"));
-        assertThat(files.service("app").dependsOn().get("db").condition()).isEqualTo(Dependency.Condition.SERVICE_STARTED);
+        assertThat(container.getHost().getDevicesList()).singleElement().matches(device -> device.getSource()
+                .equals("/dev/b"));
+        assertThat(container.getSecretsList()).singleElement().matches(secret -> secret.getSecretName()
+                .equals("two"));
+        assertThat(files.service("app").dependsOn().get("db").condition())
+                .isEqualTo(Dependency.Condition.SERVICE_STARTED);
     }
 
     @Test
     void aVariableWithoutAValueHidesThatOfAnEnvFile() {
-        Texts files = Texts.compose("services: {app: {image: a, environment: [A], env_file: vars}}").with("vars", "A=1");
+        Texts files = Texts.compose("services: {app: {image: a, environment: [A], env_file: vars}}")
+                .with("vars", "A=1");
 
         assertThat(files.container("app").getEnvList()).containsExactly("A");
     }
@@ -211,11 +221,16 @@ class ComposeRulesTest {
                 + key + "2: {image: a, networks: [" + key + "]}}\nnetworks: {" + key + ": }"));
 
         ServiceSpec first = project.services().get(key + "1").spec();
-        String second = project.services().get(key + "2").spec().getAnnotations().getName();
-        assertThat(first.getAnnotations().getName()).hasSize(63).startsWith("shop_kkk").isNotEqualTo(second);
+        String second =
+                project.services().get(key + "2").spec().getAnnotations().getName();
+        assertThat(first.getAnnotations().getName())
+                .hasSize(63)
+                .startsWith("shop_kkk")
+                .isNotEqualTo(second);
         assertThat(first.getDependsOn(0).getService()).isEqualTo(second);
         assertThat(first.getTask().getNetworks(0).getAliasesList()).containsExactly(key + "1");
-        assertThat(project.networks().get(key).spec().getAnnotations().getName()).hasSize(63);
+        assertThat(project.networks().get(key).spec().getAnnotations().getName())
+                .hasSize(63);
     }
 
     @Test
@@ -243,21 +258,26 @@ class ComposeRulesTest {
 
     @Test
     void anEmptySecretIsATemplateWithoutOutput() {
-        Texts files = Texts.compose("{services: {app: {image: a, secrets: [key]}}, secrets: {key: {file: key}}}").with("key", "");
+        Texts files = Texts.compose("{services: {app: {image: a, secrets: [key]}}, secrets: {key: {file: key}}}")
+                .with("key", "");
 
         SecretSpec secret = underCompose(files).secrets().get("key").spec();
 
         assertThat(secret.getTemplating().getName()).isEqualTo("golang");
-        assertThat(Template.parse(secret.getData().toStringUtf8()).render(Map.of())).isEmpty();
+        assertThat(Template.parse(secret.getData().toStringUtf8()).render(Map.of()))
+                .isEmpty();
     }
 
     @Test
     void publishesAPortOnceAndNamesRanges() {
-        Texts files = Texts.compose("services: {app: {image: a, ports: ['0.0.0.0:8080:80', '[::]:8080:80', '9000-9001:90']}}");
+        Texts files = Texts.compose(
+                "services: {app: {image: a, ports: ['0.0.0.0:8080:80', '[::]:8080:80', '9000-9001:90']}}");
 
         ServiceSpec spec = app(underCompose(files));
 
-        assertThat(spec.getEndpoint().getPortsList()).extracting(PortConfig::getPublishedPort).containsExactly(8080, 9000, 9001);
+        assertThat(spec.getEndpoint().getPortsList())
+                .extracting(PortConfig::getPublishedPort)
+                .containsExactly(8080, 9000, 9001);
         assertThat(spec.getAnnotations().getLabelsMap()).containsEntry(HostPortRanges.LABEL, "9000-9001:90/tcp");
         assertThat(app(files.project()).getAnnotations().getLabelsMap()).doesNotContainKey(HostPortRanges.LABEL);
     }
@@ -273,7 +293,8 @@ class ComposeRulesTest {
                     deploy: {restart_policy: {condition: "no"}}
                 """);
 
-        assertThat(files.service("app").spec().getTask().getRestart().getCondition()).isEqualTo(RestartCondition.NONE);
+        assertThat(files.service("app").spec().getTask().getRestart().getCondition())
+                .isEqualTo(RestartCondition.NONE);
         assertThat(files.problems()).hasSize(2).allMatch(problem -> problem.contains("this has no effect"));
     }
 
@@ -301,13 +322,30 @@ class ComposeRulesTest {
                         "user", "1000",
                         "environment", Map.of("A", "$$1"),
                         "depends_on", Map.of("db", Map.of("condition", "service_started")),
-                        "ports", List.of(
-                                Map.of("published", 3000L, "target", 4000L),
-                                Map.of("published", 3001L, "target", 4001L),
-                                Map.of("published", 81L, "target", 80L)),
-                        "volumes", List.of(
-                                Map.of("type", "volume", "source", "data", "target", "/data", "volume", Map.of("nocopy", true)),
-                                Map.of("type", "bind", "source", "/m", "target", "/m", "bind",
-                                        Map.of("propagation", "rslave", "create_host_path", true)))));
+                        "ports",
+                                List.of(
+                                        Map.of("published", 3000L, "target", 4000L),
+                                        Map.of("published", 3001L, "target", 4001L),
+                                        Map.of("published", 81L, "target", 80L)),
+                        "volumes",
+                                List.of(
+                                        Map.of(
+                                                "type",
+                                                "volume",
+                                                "source",
+                                                "data",
+                                                "target",
+                                                "/data",
+                                                "volume",
+                                                Map.of("nocopy", true)),
+                                        Map.of(
+                                                "type",
+                                                "bind",
+                                                "source",
+                                                "/m",
+                                                "target",
+                                                "/m",
+                                                "bind",
+                                                Map.of("propagation", "rslave", "create_host_path", true)))));
     }
 }

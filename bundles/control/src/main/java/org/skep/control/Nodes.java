@@ -20,7 +20,8 @@ public interface Nodes {
      */
     default Node getForRemoval(String reference) {
         Node node = get(reference);
-        if (node.getDescription().getHostname().equals(reference) && !node.getId().equals(reference)) {
+        if (node.getDescription().getHostname().equals(reference)
+                && !node.getId().equals(reference)) {
             long matches = list().stream()
                     .filter(other -> other.getDescription().getHostname().equals(reference))
                     .count();

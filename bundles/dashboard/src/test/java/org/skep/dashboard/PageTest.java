@@ -217,7 +217,9 @@ class PageTest {
                 .contains("this browser has 4 consoles open");
         assertThat(console(signIn("alice")).statusCode()).isEqualTo(200);
         open.get(0).body().close();
-        await("there is room again").atMost(Duration.ofMinutes(1)).until(() -> console(cookie).statusCode() == 200);
+        await("there is room again")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> console(cookie).statusCode() == 200);
     }
 
     @Test

@@ -91,8 +91,10 @@ class AttachableNetworksIT {
     void theFirstLookupFindsAServiceOnASecondNetwork() {
         Host one = hosts.get(1);
         swarm.skep("network create -d overlay --attachable aa");
-        Swarm.eventually("aa is on the host", () -> docker(one, "network inspect aa").status() == 0);
-        assertThat(runThroughApi(one, "--network aa --network front busybox wget -qO- http://web/").expectSuccess())
+        Swarm.eventually(
+                "aa is on the host", () -> docker(one, "network inspect aa").status() == 0);
+        assertThat(runThroughApi(one, "--network aa --network front busybox wget -qO- http://web/")
+                        .expectSuccess())
                 .startsWith("web v1 on ");
     }
 
@@ -151,7 +153,8 @@ class AttachableNetworksIT {
     @Test
     void theyAreConnectedAndDisconnectedLater() {
         Host one = hosts.get(1);
-        String gateway = docker(one, "network inspect front").out().replaceFirst("(?s).*?\"Gateway\": \"([0-9.]+)\".*", "$1");
+        String gateway =
+                docker(one, "network inspect front").out().replaceFirst("(?s).*?\"Gateway\": \"([0-9.]+)\".*", "$1");
         run(one, "-d --name plain --dns " + gateway + " web:v1");
         one.skep("network connect --alias other front plain").expectSuccess();
         Swarm.eventually("it is reached", () -> answers(hosts.get(2), "other"));

@@ -65,7 +65,8 @@ class RoutedStackIT {
         // Red Hat's default.
         hosts.get(2).run("sysctl", "-w", "net.ipv4.conf.all.rp_filter=1").expectSuccess();
         client = hosts.remoteClient();
-        swarm = Swarm.of(hosts.all().subList(0, 1), hosts.all().subList(1, hosts.all().size()));
+        swarm = Swarm.of(
+                hosts.all().subList(0, 1), hosts.all().subList(1, hosts.all().size()));
         Path file = Files.writeString(hosts.get(1).home().resolve("compose.yaml"), STACK);
         swarm.skep("stack deploy -c " + file + " shop");
     }
@@ -75,7 +76,8 @@ class RoutedStackIT {
         if (swarm != null) {
             swarm.dissolve();
             for (Host host : hosts.all()) {
-                assertThat(host.run("sh", "-c", "ip rule; ip -6 rule; ip -br link").expectSuccess())
+                assertThat(host.run("sh", "-c", "ip rule; ip -6 rule; ip -br link")
+                                .expectSuccess())
                         .as("what is left on " + host)
                         .doesNotContain("5100", "skep0");
             }
@@ -86,7 +88,9 @@ class RoutedStackIT {
     void everyTaskAnswersThroughEveryHostAndSeesItsClient() {
         client.moveTo("192.168.5.5");
         for (Host host : hosts.all()) {
-            Swarm.eventually("all tasks answer through " + host, () -> answers(host).size() == hosts.all().size());
+            Swarm.eventually(
+                    "all tasks answer through " + host,
+                    () -> answers(host).size() == hosts.all().size());
             assertThat(answers(host)).allMatch(answer -> answer.endsWith(" sees 192.168.5.5"));
         }
         assertThat(swarm.skep("service logs --raw shop_migrate")).startsWith("web v1 on ");
@@ -98,8 +102,11 @@ class RoutedStackIT {
         for (Host host : hosts.all().subList(3, hosts.all().size())) {
             assertThat(host.engine().majorVersion()).isLessThan(28);
             String task = TaskContainer.on(swarm, "shop_web", host).name();
-            assertThat(swarm.skep("task exec " + task + " wget -qO- http://db/")).startsWith("web v1 on ");
-            assertThat(host.engine().docker("inspect", "-f", "{{.State.Health.Status}}", task).expectSuccess())
+            assertThat(swarm.skep("task exec " + task + " wget -qO- http://db/"))
+                    .startsWith("web v1 on ");
+            assertThat(host.engine()
+                            .docker("inspect", "-f", "{{.State.Health.Status}}", task)
+                            .expectSuccess())
                     .isEqualTo("healthy\n");
         }
     }
@@ -108,37 +115,57 @@ class RoutedStackIT {
     void realMachinesInOverlaySubnetsAreNotAffected() {
         Host host = hosts.get(2);
         TaskContainer web = TaskContainer.on(swarm, "shop_web", host);
-        String gateway = web.run("sh", "-c", "ip route | awk '/^default/ {print $3}'").expectSuccess().strip();
-        String task = web.run("sh", "-c", "ip -o -4 addr | grep -o '10\\.0\\.[0-9.]*' | head -n 1").expectSuccess().strip();
-        String virtualIp = web.run("sh", "-c", "ping -c 1 db | grep -o '10\\.2\\.[0-9.]*' | head -n 1").expectSuccess().strip();
+        String gateway = web.run("sh", "-c", "ip route | awk '/^default/ {print $3}'")
+                .expectSuccess()
+                .strip();
+        String task = web.run("sh", "-c", "ip -o -4 addr | grep -o '10\\.0\\.[0-9.]*' | head -n 1")
+                .expectSuccess()
+                .strip();
+        String virtualIp = web.run("sh", "-c", "ping -c 1 db | grep -o '10\\.2\\.[0-9.]*' | head -n 1")
+                .expectSuccess()
+                .strip();
 
         assertThat(host.run("ip", "route").expectSuccess()).doesNotContainPattern("dev sb\\d");
         assertThat(host.run("ip", "-6", "route").expectSuccess()).doesNotContainPattern("(?m)^fd.*dev sb\\d");
         for (String address : List.of("10.0.5.5", "10.1.0.200", gateway, task, virtualIp)) {
             client.moveTo(address);
-            assertThat(host.run("curl", "-sS", "-m", "10", "http://" + address + "/").expectSuccess())
+            assertThat(host.run("curl", "-sS", "-m", "10", "http://" + address + "/")
+                            .expectSuccess())
                     .as("the host's request to " + address)
                     .isEqualTo("remote\n");
             client.run("busybox", "ping", "-c", "1", "-W", "10", host.address()).expectSuccess();
-            Swarm.eventually("all tasks answer " + address, () -> answers(host).size() == hosts.all().size());
+            Swarm.eventually(
+                    "all tasks answer " + address,
+                    () -> answers(host).size() == hosts.all().size());
         }
     }
 
     @Test
     void aTaskReachesRealMachinesInTheSubnetsOfOtherNetworks() {
         client.moveTo("10.0.5.5");
-        swarm.skep("service create --quiet --detach --name probe --network shop_front --constraint node.hostname==host2"
-                + " --publish mode=host,published=53,target=80 --publish mode=host,published=53,target=53,protocol=udp web:v1");
+        swarm.skep(
+                "service create --quiet --detach --name probe --network shop_front --constraint node.hostname==host2"
+                        + " --publish mode=host,published=53,target=80 --publish mode=host,published=53,target=53,protocol=udp web:v1");
         TaskContainer probe = TaskContainer.of(swarm, "probe.1");
 
-        assertThat(probe.run("wget", "-qO-", "http://10.0.5.5/").expectSuccess()).isEqualTo("remote\n");
-        assertThat(probe.run("wget", "-qO-", "http://shop_web/").expectSuccess()).startsWith("web v1 on ");
+        assertThat(probe.run("wget", "-qO-", "http://10.0.5.5/").expectSuccess())
+                .isEqualTo("remote\n");
+        assertThat(probe.run("wget", "-qO-", "http://shop_web/").expectSuccess())
+                .startsWith("web v1 on ");
         for (String address : List.of("127.0.0.1", probe.host().address())) {
-            assertThat(probe.host().run("curl", "-sS", "-m", "10", "http://" + address + ":53/").expectSuccess())
+            assertThat(probe.host()
+                            .run("curl", "-sS", "-m", "10", "http://" + address + ":53/")
+                            .expectSuccess())
                     .as("its host port at " + address)
                     .startsWith("web v1 on ");
         }
-        assertThat(client.run("curl", "-sS", "-m", "10", "http://" + probe.host().address() + ":53/").expectSuccess())
+        assertThat(client.run(
+                                "curl",
+                                "-sS",
+                                "-m",
+                                "10",
+                                "http://" + probe.host().address() + ":53/")
+                        .expectSuccess())
                 .startsWith("web v1 on ");
         swarm.skep("service rm probe");
     }
@@ -147,7 +174,10 @@ class RoutedStackIT {
     void networkCheckFindsFaultsInTasksAndRules() {
         Host host = hosts.get(3);
         String task = TaskContainer.on(swarm, "shop_web", host).name();
-        String namespace = host.engine().docker("inspect", "-f", "{{.NetworkSettings.SandboxKey}}", task).expectSuccess().strip();
+        String namespace = host.engine()
+                .docker("inspect", "-f", "{{.NetworkSettings.SandboxKey}}", task)
+                .expectSuccess()
+                .strip();
         Swarm.eventually("the check passes", () -> check().status() == 0);
 
         String route = inside(host, namespace, "ip route show default").strip();
@@ -157,8 +187,10 @@ class RoutedStackIT {
         assertThat(noRoute.status()).isOne();
         assertThat(noRoute.err()).contains("host3: task " + task + ": its default route uses no gateway");
 
-        String link = inside(host, namespace, "ip -o route show 10.1.0.0/24 | cut -d' ' -f3").strip();
-        String mac = inside(host, namespace, "ip -br link show " + link + " | awk '{print $3}'").strip();
+        String link = inside(host, namespace, "ip -o route show 10.1.0.0/24 | cut -d' ' -f3")
+                .strip();
+        String mac = inside(host, namespace, "ip -br link show " + link + " | awk '{print $3}'")
+                .strip();
         inside(host, namespace, "ip link set " + link + " address 02:00:00:00:00:99");
         Result wrongMac = check();
         inside(host, namespace, "ip link set " + link + " address " + mac);
@@ -184,7 +216,9 @@ class RoutedStackIT {
         manager.skepd().start();
 
         swarm.awaitWhole();
-        assertThat(proxy.run("docker", "node", "ls", "--format", "{{.Hostname}}").expectSuccess()).contains("host1", "host3");
+        assertThat(proxy.run("docker", "node", "ls", "--format", "{{.Hostname}}")
+                        .expectSuccess())
+                .contains("host1", "host3");
         assertThat(TaskContainer.of(swarm, "proxy.1")).isEqualTo(proxy);
         swarm.skep("service rm proxy");
     }

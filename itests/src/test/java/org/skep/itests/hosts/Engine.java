@@ -51,7 +51,9 @@ public final class Engine {
     }
 
     public int majorVersion() {
-        return Integer.parseInt(docker("version", "--format", "{{.Server.Version}}").expectSuccess().split("\\.")[0]);
+        return Integer.parseInt(docker("version", "--format", "{{.Server.Version}}")
+                .expectSuccess()
+                .split("\\.")[0]);
     }
 
     public void launch() {

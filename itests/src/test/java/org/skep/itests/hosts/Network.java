@@ -70,8 +70,9 @@ final class Network {
     /** Gives a computer behind the router its only address. */
     void route(String link, Enclosure client, String address) {
         place.onNetwork("ip route flush dev %1$s; ip route replace %2$s dev %1$s".formatted(link, address));
-        client.onNetwork("ip addr flush dev eth0; ip addr add %s dev eth0; ip route replace default via %s dev eth0 onlink"
-                .formatted(address, gateway()));
+        client.onNetwork(
+                "ip addr flush dev eth0; ip addr add %s dev eth0; ip route replace default via %s dev eth0 onlink"
+                        .formatted(address, gateway()));
     }
 
     /** Gives a host another address. */

@@ -34,6 +34,9 @@ final class PolicyRouting {
     private static final Rule MARKED = new Rule(5100, "fwmark " + RoutingMarks.MARK + "/" + RoutingMarks.MARK);
     private static final Rule OWN = new Rule(5101, "from " + SOURCE + " iif lo");
 
+    /** For published ports at 127.0.0.1. The kernel routes such a packet before it has a mark, and refuses other links for it. */
+    private static final Rule LOOPBACK = new Rule(5102, "from 127.0.0.0/8 iif lo");
+
     /** After the main table: a host without a default route could not even begin to route a reply to a task. */
     private static final Rule LAST_RESORT = new Rule(35100, "from all");
 
@@ -54,7 +57,7 @@ final class PolicyRouting {
     }
 
     private enum Family {
-        IPV4("-4", List.of(MARKED, OWN, LAST_RESORT)),
+        IPV4("-4", List.of(MARKED, OWN, LOOPBACK, LAST_RESORT)),
         IPV6("-6", List.of(MARKED, LAST_RESORT));
 
         private final String flag;

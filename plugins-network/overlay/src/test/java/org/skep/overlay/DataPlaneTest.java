@@ -298,7 +298,8 @@ class DataPlaneTest {
         plane.ensure(map(), SmallSwarm.FRONT);
         machine.toldNow();
         plane.watch(map());
-        assertThat(machine.toldNow()).isEqualTo("nft list chains ip\niptables -w -S\nrule show\nroute show table all dev sb9100001\n");
+        assertThat(machine.toldNow())
+                .isEqualTo("nft list chains ip\niptables -w -S\nrule show\nroute show table all dev sb9100001\n");
         machine.flush();
         plane.watch(map());
         assertThat(machine.toldNow()).contains("delete table ip skep\ntable ip skep {\n");

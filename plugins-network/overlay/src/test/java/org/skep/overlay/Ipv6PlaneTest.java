@@ -69,7 +69,8 @@ class Ipv6PlaneTest {
 
         machine.prints("ip -6 -o addr show dev sb9100002", "7: sb9100002 inet6 fd00:2::f1/64 scope global\n");
         plane.check(map());
-        assertThat(machine.toldNow()).contains("addr replace fd00:2:0:0:0:0:0:2/128 dev sb9100002 nodad noprefixroute\n");
+        assertThat(machine.toldNow())
+                .contains("addr replace fd00:2:0:0:0:0:0:2/128 dev sb9100002 nodad noprefixroute\n");
     }
 
     @Test

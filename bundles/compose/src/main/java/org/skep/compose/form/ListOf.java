@@ -38,7 +38,8 @@ public record ListOf<T>(Form<T> element, Function<Node, Object> identity) implem
     @Override
     public Node canonical(Node node) {
         return node instanceof Items items
-                ? new Items(items.at(), items.tag(), unique(items.items().stream().map(element::canonical)))
+                ? new Items(
+                        items.at(), items.tag(), unique(items.items().stream().map(element::canonical)))
                 : node;
     }
 

@@ -25,8 +25,9 @@ public record Named<T>(Form<T> element) implements Form<Map<String, T>> {
                             fields.put(name, new Field(field.key(), element.canonical(field.value()))));
         } else if (node instanceof Items items && items.items().stream().allMatch(Scalar.class::isInstance)) {
             items.items()
-                    .forEach(item ->
-                            fields.put(((Scalar) item).text(), new Field(item.at(), element.canonical(Scalar.missing(item.at())))));
+                    .forEach(item -> fields.put(
+                            ((Scalar) item).text(),
+                            new Field(item.at(), element.canonical(Scalar.missing(item.at())))));
         } else {
             return node;
         }

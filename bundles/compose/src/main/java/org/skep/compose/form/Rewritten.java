@@ -12,7 +12,9 @@ public record Rewritten<T>(UnaryOperator<Node> rewrite, Form<T> form) implements
     /** A list that may also be written as its only element. */
     public static <E> Form<List<E>> oneOrMany(ListOf<E> list) {
         return new Rewritten<>(
-                node -> node instanceof Items || !node.present() ? node : new Items(node.at(), node.tag(), List.of(node)),
+                node -> node instanceof Items || !node.present()
+                        ? node
+                        : new Items(node.at(), node.tag(), List.of(node)),
                 list);
     }
 

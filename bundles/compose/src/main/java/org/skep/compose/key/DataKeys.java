@@ -19,7 +19,8 @@ final class DataKeys {
 
     private static final String SHARED_MEMORY = "/dev/shm";
 
-    private static final Form<List<String>> TMPFS = Rewritten.oneOrMany(new ListOf<>(Value.TEXT, DataKeys::tmpfsTarget));
+    private static final Form<List<String>> TMPFS =
+            Rewritten.oneOrMany(new ListOf<>(Value.TEXT, DataKeys::tmpfsTarget));
 
     static final List<Key<ServiceDraft>> ALL = List.of(
             Key.of(
@@ -32,11 +33,7 @@ final class DataKeys {
                     TMPFS,
                     DataKeys::memory,
                     "Paths that are memory, with `:size=64m,mode=1777,exec` if need be."),
-            Key.of(
-                    "shm_size",
-                    Value.SIZE,
-                    DataKeys::sharedMemory,
-                    "Size of `/dev/shm`."),
+            Key.of("shm_size", Value.SIZE, DataKeys::sharedMemory, "Size of `/dev/shm`."),
             Key.of("secrets", FileKeys.SECRETS, DataKeys::secrets, "Secrets as files below `/run/secrets`."),
             Key.of("configs", FileKeys.CONFIGS, DataKeys::configs, "Configs as files, with the keys of `secrets`."),
             Key.refused(
@@ -54,7 +51,8 @@ final class DataKeys {
 
     /** A mount of the same path wins, as in the engine. */
     private static void sharedMemory(ServiceDraft service, long size) {
-        if (service.container().getMountsList().stream().noneMatch(mount -> mount.getTarget().equals(SHARED_MEMORY))) {
+        if (service.container().getMountsList().stream()
+                .noneMatch(mount -> mount.getTarget().equals(SHARED_MEMORY))) {
             service.mount(memory(SHARED_MEMORY)
                     .setTmpfsOptions(Mount.TmpfsOptions.newBuilder().setSizeBytes(size))
                     .build());

@@ -104,8 +104,9 @@ final class KernelKeys {
                 case "apparmor=docker-default" -> privileges.clearApparmor();
                 case "seccomp=builtin" -> privileges.clearSeccomp();
                 case "label=disable" -> privileges.getSelinuxContextBuilder().setDisable(true);
-                default -> where.error(Problems.shown(option) + " is not supported: use no-new-privileges, seccomp=unconfined,"
-                        + " apparmor=unconfined or label=disable");
+                default ->
+                    where.error(Problems.shown(option) + " is not supported: use no-new-privileges, seccomp=unconfined,"
+                            + " apparmor=unconfined or label=disable");
             }
         }
     }

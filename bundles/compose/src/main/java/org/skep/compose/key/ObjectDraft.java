@@ -141,7 +141,9 @@ final class ObjectDraft {
             content = Optional.ofNullable(variableNamed.origin().environment().get(variable))
                     .map(value -> value.getBytes(StandardCharsets.UTF_8));
             if (content.isEmpty()) {
-                variableNamed.reportingTo(unavailable).error("the variable " + Problems.shown(variable) + " is not set");
+                variableNamed
+                        .reportingTo(unavailable)
+                        .error("the variable " + Problems.shown(variable) + " is not set");
             }
         } else if (content.isEmpty()) {
             where.error("there is no file, nor external: true");
@@ -159,6 +161,9 @@ final class ObjectDraft {
 
     /** As {@link Declared#location}. */
     String location() {
-        return external ? where.origin().file() + ":" + where.at().line() + ":" + where.at().column() : "";
+        return external
+                ? where.origin().file() + ":" + where.at().line() + ":"
+                        + where.at().column()
+                : "";
     }
 }

@@ -58,7 +58,13 @@ public final class ProjectDraft implements Declarations {
      * @param named services whose profiles become active, if they are not
      * @param deploying whether the project is to be deployed, and not only shown
      */
-    public ProjectDraft(String name, Contents contents, Set<String> profiles, Set<String> named, Dialect dialect, boolean deploying) {
+    public ProjectDraft(
+            String name,
+            Contents contents,
+            Set<String> profiles,
+            Set<String> named,
+            Dialect dialect,
+            boolean deploying) {
         this.name = name;
         this.contents = contents;
         this.profiles = profiles;
@@ -103,12 +109,14 @@ public final class ProjectDraft implements Declarations {
 
     private static <S> void declare(
             Map<String, ObjectDraft> drafts, Map<String, Declared<S>> all, BiFunction<String, ObjectDraft, S> spec) {
-        drafts.forEach((key, draft) -> all.put(key, new Declared<>(spec.apply(key, draft), draft.external(), draft.location())));
+        drafts.forEach((key, draft) ->
+                all.put(key, new Declared<>(spec.apply(key, draft), draft.external(), draft.location())));
     }
 
     private NetworkSpec network(String key, ObjectDraft draft) {
-        NetworkSpec.Builder network =
-                draft.network().setAnnotations(draft.named(draft.external() ? key : SwarmNames.undotted(key), name, SwarmNames.MAX_DNS_LABEL));
+        NetworkSpec.Builder network = draft.network()
+                .setAnnotations(
+                        draft.named(draft.external() ? key : SwarmNames.undotted(key), name, SwarmNames.MAX_DNS_LABEL));
         if (draft.driven() && !draft.driver().build().equals(USUAL_DRIVER)) {
             network.setDriverConfig(draft.driver());
         }
@@ -131,7 +139,9 @@ public final class ProjectDraft implements Declarations {
         if (draft.driven()) {
             return secret.setDriver(draft.driver()).build();
         }
-        draft.data(this, LARGEST_SECRET, secretProblems.of(key)).map(ByteString::copyFrom).ifPresent(secret::setData);
+        draft.data(this, LARGEST_SECRET, secretProblems.of(key))
+                .map(ByteString::copyFrom)
+                .ifPresent(secret::setData);
         if (draft.templated()) {
             secret.setTemplating(draft.templating());
         }
@@ -143,7 +153,9 @@ public final class ProjectDraft implements Declarations {
         if (draft.external()) {
             return config.build();
         }
-        draft.data(this, LARGEST_CONFIG, configProblems.of(key)).map(ByteString::copyFrom).ifPresent(config::setData);
+        draft.data(this, LARGEST_CONFIG, configProblems.of(key))
+                .map(ByteString::copyFrom)
+                .ifPresent(config::setData);
         if (draft.templated()) {
             config.setTemplating(draft.templating());
         }

@@ -62,10 +62,7 @@ final class RunKeys {
                     (service, groups) -> service.container().addAllGroups(groups),
                     "More groups of the user."),
             Key.checked(
-                    "hostname",
-                    Value.TEXT,
-                    ServiceDraft::hostname,
-                    "May be a template such as `{{.Node.Hostname}}`."),
+                    "hostname", Value.TEXT, ServiceDraft::hostname, "May be a template such as `{{.Node.Hostname}}`."),
             Key.of("tty", Value.SWITCH, (service, on) -> service.container().setTty(on), "A terminal."),
             Key.of(
                     "stdin_open",
@@ -131,7 +128,8 @@ final class RunKeys {
 
     private RunKeys() {}
 
-    private static Key<ServiceDraft> command(String name, BiConsumer<ServiceDraft, List<String>> setter, String meaning) {
+    private static Key<ServiceDraft> command(
+            String name, BiConsumer<ServiceDraft, List<String>> setter, String meaning) {
         Key.Effect<ServiceDraft> effect = (service, node, where) -> Command.WORDS
                 .read(node, service.project().dialect(), where)
                 .ifPresent(words -> setter.accept(service, words));

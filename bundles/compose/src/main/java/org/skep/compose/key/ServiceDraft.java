@@ -166,7 +166,13 @@ final class ServiceDraft {
     }
 
     void labelFile(String file, Where where) {
-        container().putAllLabels(variables(file, false, where, where.origin().environment(), container().getLabelsMap()));
+        container()
+                .putAllLabels(variables(
+                        file,
+                        false,
+                        where,
+                        where.origin().environment(),
+                        container().getLabelsMap()));
     }
 
     private Map<String, String> variables(
@@ -260,8 +266,9 @@ final class ServiceDraft {
         }
         String fullName = fullName(name);
         if (!NAME.matcher(fullName).matches()) {
-            where.error(Problems.shown(fullName)
-                    + " cannot be a name in the swarm: use letters, digits, - and _, with a letter or digit at the end");
+            where.error(
+                    Problems.shown(fullName)
+                            + " cannot be a name in the swarm: use letters, digits, - and _, with a letter or digit at the end");
         }
         String reference = image.isEmpty() ? project.projectName() + "-" + name : image;
         spec.getAnnotationsBuilder()
@@ -273,7 +280,10 @@ final class ServiceDraft {
                 .addAllEnv(variables.entrySet().stream()
                         .sorted(Map.Entry.comparingByKey())
                         .map(variable -> variable.getKey()
-                                + variable.getValue().value().map(value -> "=" + value).orElse(""))
+                                + variable.getValue()
+                                        .value()
+                                        .map(value -> "=" + value)
+                                        .orElse(""))
                         .toList());
         hostnameAt.ifPresent(at -> checkTemplate("", container().getHostname(), at));
         if (project.dialect() == Dialect.STACK) {

@@ -24,9 +24,30 @@ record PlainTree(boolean filled) {
 
     /** Docker Compose requires strings for these keys, also if a value looks like a number. */
     private static final Set<String> STRING_KEYS = Set.of(
-            "aliases", "command", "container_name", "content", "cpuset", "device_ids", "dockerfile", "domainname",
-            "entrypoint", "file", "gid", "hostname", "image", "name", "path", "profiles", "source", "stop_signal", "tags",
-            "test", "uid", "user", "version", "working_dir");
+            "aliases",
+            "command",
+            "container_name",
+            "content",
+            "cpuset",
+            "device_ids",
+            "dockerfile",
+            "domainname",
+            "entrypoint",
+            "file",
+            "gid",
+            "hostname",
+            "image",
+            "name",
+            "path",
+            "profiles",
+            "source",
+            "stop_signal",
+            "tags",
+            "test",
+            "uid",
+            "user",
+            "version",
+            "working_dir");
 
     /** Mappings whose values are all strings. */
     private static final Set<String> STRING_MAPS =

@@ -24,7 +24,8 @@ import org.skep.protocol.value.ValueException;
  */
 record PortableTree(Project project, boolean filled) {
 
-    private static final Set<String> PROPAGATIONS = Set.of("private", "rprivate", "shared", "rshared", "slave", "rslave");
+    private static final Set<String> PROPAGATIONS =
+            Set.of("private", "rprivate", "shared", "rshared", "slave", "rslave");
 
     Map<String, Object> of(Map<String, Object> top) {
         Map<String, Object> result = withoutNulls(top);
@@ -96,7 +97,8 @@ record PortableTree(Project project, boolean filled) {
 
     private static Map<String, Object> mount(Map<String, Object> mount) {
         mount.putIfAbsent("type", "volume");
-        for (String option : Objects.toString(mount.remove(MountKeys.OPTIONS), "").split(",")) {
+        for (String option :
+                Objects.toString(mount.remove(MountKeys.OPTIONS), "").split(",")) {
             if (option.equals("nocopy")) {
                 mount.put("volume", withDefault(mount.get("volume"), "nocopy", true));
             } else if (PROPAGATIONS.contains(option)) {

@@ -22,8 +22,7 @@ public final class EnvFile {
 
     private static final Pattern OCTAL_BYTE = Pattern.compile("[0-3][0-7]{2}");
     /** What Docker Compose accepts after a closing quote: the start of another statement. */
-    private static final Pattern NEXT_STATEMENT =
-            Pattern.compile("[\\p{L}\\p{N}_.\\[\\] \\t-]+(?:[=:\\n]|\\z)");
+    private static final Pattern NEXT_STATEMENT = Pattern.compile("[\\p{L}\\p{N}_.\\[\\] \\t-]+(?:[=:\\n]|\\z)");
 
     private final Origin origin;
     private final String text;
@@ -191,7 +190,8 @@ public final class EnvFile {
             problems.error(at, Problems.shown(value) + ": " + e.getMessage());
         }
         if (substituted > Interpolation.MAX_LENGTH) {
-            problems.error(at, "the variables of this file expand to more than " + Interpolation.MAX_LENGTH + " characters");
+            problems.error(
+                    at, "the variables of this file expand to more than " + Interpolation.MAX_LENGTH + " characters");
             next = text.length();
         }
         return expanded;

@@ -119,8 +119,8 @@ public final class Interpolation {
         }
         String expanded = nested(operand);
         if (operator == '?') {
-            throw new BadTemplateException(
-                    "the variable " + name + " must have a value" + (expanded.isBlank() ? "" : ": " + expanded.replace('\n', ' ')));
+            throw new BadTemplateException("the variable " + name + " must have a value"
+                    + (expanded.isBlank() ? "" : ": " + expanded.replace('\n', ' ')));
         }
         return expanded;
     }

@@ -28,8 +28,31 @@ class MutatedInputTest {
             "# comment\nexport A = a #b\nB: \"x\\n\\0101\n${A:-{}}\" C=1\nD='$A\\''\nSET\nE=${B}${NONE:+$A}\n";
     private static final String TEXT = "a $$ $SET ${SET} ${NONE:-${EMPTY:+x}{\"a\":1}} ${SET:?why} ${NONE-}";
     private static final List<String> TOKENS = List.of(
-            "$", "${", "{", "}", ":", "-", "+", "?", "=", "\"", "'", "\\", "\\0", "#", " ", "\t", "\n", "\r", "\0", "export ",
-            "$A", "${A:-", "\uFEFF", "\u00a0", "\uD83D\uDE00");
+            "$",
+            "${",
+            "{",
+            "}",
+            ":",
+            "-",
+            "+",
+            "?",
+            "=",
+            "\"",
+            "'",
+            "\\",
+            "\\0",
+            "#",
+            " ",
+            "\t",
+            "\n",
+            "\r",
+            "\0",
+            "export ",
+            "$A",
+            "${A:-",
+            "\uFEFF",
+            "\u00a0",
+            "\uD83D\uDE00");
 
     @Test
     void mutatedEnvFiles() {
@@ -48,7 +71,8 @@ class MutatedInputTest {
                     .as("run %d: %s", run, text)
                     .doesNotThrowAnyException();
 
-            assertThat(problems.entries()).allMatch(entry -> entry.at().line() > 0 && !entry.message().contains("\n"));
+            assertThat(problems.entries())
+                    .allMatch(entry -> entry.at().line() > 0 && !entry.message().contains("\n"));
             valid += problems.entries().stream().anyMatch(Problems.Entry::fatal) ? 0 : 1;
         }
         assertThat(valid).as("both valid and invalid files occur").isStrictlyBetween(0, RUNS);
@@ -60,7 +84,9 @@ class MutatedInputTest {
         for (int run = 0; run < RUNS; run++) {
             String text = mutate(TEXT, random);
 
-            assertThatCode(() -> resultOrError(text)).as("run %d: %s", run, text).doesNotThrowAnyException();
+            assertThatCode(() -> resultOrError(text))
+                    .as("run %d: %s", run, text)
+                    .doesNotThrowAnyException();
             assertThat(resultOrError(text.replace("$", "$$"))).isEqualTo(text);
         }
     }

@@ -90,7 +90,9 @@ public final class LocalNodes {
 
     /** A host that was restored or joined again leaves a node of the same name behind, which is down. */
     private static Optional<Node> onlyLiveNode(View view, String hostname) {
-        if (hostname.isEmpty() || hostname.equals(SELF) || view.nodes().get(hostname).isPresent()) {
+        if (hostname.isEmpty()
+                || hostname.equals(SELF)
+                || view.nodes().get(hostname).isPresent()) {
             return Optional.empty();
         }
         List<Node> live = view.nodes().all().stream()

@@ -50,9 +50,13 @@ final class NetworkCheck {
         Map<String, PathAnswer> answers = hosts.isEmpty() ? Map.of() : ask(hosts, question);
         if (hosts.size() == 1) {
             // There is no path to report the host's own faults on.
-            answers.values().stream().map(PathAnswer::getProblem).filter(problem -> !problem.isEmpty()).findFirst().ifPresent(problem -> {
-                throw SkepException.resource("NETWORK_TROUBLE", problem, "", null);
-            });
+            answers.values().stream()
+                    .map(PathAnswer::getProblem)
+                    .filter(problem -> !problem.isEmpty())
+                    .findFirst()
+                    .ifPresent(problem -> {
+                        throw SkepException.resource("NETWORK_TROUBLE", problem, "", null);
+                    });
         }
         return paths(hosts, answers);
     }

@@ -25,7 +25,8 @@ final class ResourceRules {
         Resources reservations = requirements.getReservations();
         checkAmounts("limit", limits);
         checkAmounts("reservation", reservations);
-        // The engine refuses such a container. It accepts a CPU reservation above the limit, which only affects placement.
+        // The engine refuses such a container. It accepts a CPU reservation above the limit, which only affects
+        // placement.
         if (limits.getMemoryBytes() != 0 && reservations.getMemoryBytes() > limits.getMemoryBytes()) {
             throw invalid(
                     "memory reservation of " + bytes(reservations.getMemoryBytes()) + " is greater than the limit of "

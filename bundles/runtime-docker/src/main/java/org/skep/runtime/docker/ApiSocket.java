@@ -58,6 +58,7 @@ record ApiSocket(Optional<Path> engine, Path api, SocketRelay relay) {
     boolean isLostTo(ContainerRecord container) {
         return engine.isPresent()
                 && (container.hasMounted(api.toString())
-                        || container.hasMounted(relay.socket().toString()) && !relay.hasRunSince(container.startedAt()));
+                        || container.hasMounted(relay.socket().toString())
+                                && !relay.hasRunSince(container.startedAt()));
     }
 }

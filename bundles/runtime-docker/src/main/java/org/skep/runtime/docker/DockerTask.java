@@ -1,19 +1,15 @@
 package org.skep.runtime.docker;
 
-import org.skep.api.runtime.NetworkConnection;
-import java.util.stream.Collectors;
-import java.nio.charset.StandardCharsets;
-import java.net.URLEncoder;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.github.dockerjava.api.command.CreateContainerResponse;
 import com.github.dockerjava.api.command.TopContainerResponse;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
-import com.github.dockerjava.api.model.ContainerNetwork;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.Exec;
@@ -35,6 +32,7 @@ import org.skep.api.runtime.ExecSink;
 import org.skep.api.runtime.LogFollower;
 import org.skep.api.runtime.LogOptions;
 import org.skep.api.runtime.LogSink;
+import org.skep.api.runtime.NetworkConnection;
 import org.skep.api.runtime.ProcessTable;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskController;
@@ -354,7 +352,9 @@ final class DockerTask implements TaskController {
         life.adopted(container);
         if (api.isLostTo(container) && !container.hasEnded()) {
             LOG.info("Replacing task {}, because the API socket that it mounted is closed", task.name());
-            life.giveWay("it was replaced, because the API socket that it mounted was closed when skepd restarted", () -> halt(container.id()));
+            life.giveWay(
+                    "it was replaced, because the API socket that it mounted was closed when skepd restarted",
+                    () -> halt(container.id()));
         } else {
             // It may have ended before anybody listened.
             life.checkUp(false);

@@ -16,7 +16,8 @@ record EndpointRequest(NetworkConnection network) {
         if (!network.addresses().isEmpty()) {
             ObjectNode addresses = endpoint.putObject("IPAMConfig");
             network.addresses()
-                    .forEach(address -> addresses.put(address.contains(":") ? "IPv6Address" : "IPv4Address", bare(address)));
+                    .forEach(address ->
+                            addresses.put(address.contains(":") ? "IPv6Address" : "IPv4Address", bare(address)));
         }
         macAddress().ifPresent(address -> endpoint.put("MacAddress", address));
         if (!network.options().isEmpty()) {

@@ -48,7 +48,10 @@ final class SocketRelay {
             }
             return true;
         } catch (IOException e) {
-            LOG.warn("Cannot start the relay for {}, so tasks that mount it are replaced when skepd restarts: {}", api, e.getMessage());
+            LOG.warn(
+                    "Cannot start the relay for {}, so tasks that mount it are replaced when skepd restarts: {}",
+                    api,
+                    e.getMessage());
             return false;
         }
     }
@@ -56,7 +59,8 @@ final class SocketRelay {
     /** Whether the relay that runs now already ran at that time. */
     synchronized boolean hasRunSince(Instant time) {
         try {
-            return isListening() && !Files.getLastModifiedTime(socket).toInstant().isAfter(time);
+            return isListening()
+                    && !Files.getLastModifiedTime(socket).toInstant().isAfter(time);
         } catch (IOException e) {
             return false;
         }

@@ -49,7 +49,9 @@ class EngineLossTest {
 
             // containerd 2 reports 255 for an exit that it did not observe.
             assertThat(exit(ends))
-                    .isIn(new TaskExit(137, "the Docker Engine went away", true), new TaskExit(255, "the Docker Engine went away", true));
+                    .isIn(
+                            new TaskExit(137, "the Docker Engine went away", true),
+                            new TaskExit(255, "the Docker Engine went away", true));
             assertThat(kept.exited().toCompletableFuture()).isNotDone();
             assertThat(kept.status().pid()).isEqualTo(pid);
             assertThat(log.ended()).isFalse();

@@ -374,7 +374,10 @@ class SlowEngineTest {
                 deaf(description, new ApiSocket(Optional.of(Path.of("/engine.sock")), Path.of("/state/docker.sock")));
         assertThat(task.adopt()).isTrue();
         assertThat(task.exited().toCompletableFuture().get(60, TimeUnit.SECONDS))
-                .isEqualTo(new TaskExit(3, "it was replaced, because the API socket that it mounted was closed when skepd restarted", true));
+                .isEqualTo(new TaskExit(
+                        3,
+                        "it was replaced, because the API socket that it mounted was closed when skepd restarted",
+                        true));
         assertThat(asked).contains("/v1.45/containers/c1/stop");
         task.close();
     }

@@ -37,9 +37,11 @@ final class Yaml {
             super(settings);
             RepresentToNode standard = representers.get(String.class);
             // Numbers may contain underscores.
-            representers.put(String.class, text -> AMBIGUOUS.matcher(text.toString().replace("_", "")).matches()
-                    ? representScalar(Tag.STR, text.toString(), ScalarStyle.SINGLE_QUOTED)
-                    : standard.representData(text));
+            representers.put(
+                    String.class,
+                    text -> AMBIGUOUS.matcher(text.toString().replace("_", "")).matches()
+                            ? representScalar(Tag.STR, text.toString(), ScalarStyle.SINGLE_QUOTED)
+                            : standard.representData(text));
             representers.put(Nanoseconds.class, time -> represent(((Nanoseconds) time).longValue()));
             representers.put(Bytes.class, bytes -> represent(bytes.toString()));
         }

@@ -246,7 +246,9 @@ public final class ComposeRun implements ShellCommand {
         ServiceSpec.Builder spec = like.toBuilder();
         String name = like.getAnnotations().getName() + "_run_"
                 + UUID.randomUUID().toString().substring(0, 8);
-        spec.getAnnotationsBuilder().setName(own.name(SwarmNames.shortened(name, SwarmNames.MAX_DNS_LABEL))).putLabels(Stacks.ONE_OFF_LABEL, "True");
+        spec.getAnnotationsBuilder()
+                .setName(own.name(SwarmNames.shortened(name, SwarmNames.MAX_DNS_LABEL)))
+                .putLabels(Stacks.ONE_OFF_LABEL, "True");
         if (remove && detach) {
             spec.getAnnotationsBuilder().putLabels(ProjectServices.REMOVED_LABEL, "");
         }

@@ -52,7 +52,9 @@ record ProjectServices(Control control, String project) {
                             ? "\"compose up -d\" creates its services"
                             : "it has " + all.stream().map(this::name).collect(Collectors.joining(", ")));
         }
-        return all.stream().filter(service -> !Collections.disjoint(names, acceptedNames(service))).toList();
+        return all.stream()
+                .filter(service -> !Collections.disjoint(names, acceptedNames(service)))
+                .toList();
     }
 
     /** As {@link #named}, but one-off commands are left alone unless they are named. */
@@ -109,7 +111,8 @@ record ProjectServices(Control control, String project) {
 
     /** As the files have it. */
     String name(Service service) {
-        return key(service.getSpec().getAnnotations().getName(), service.getSpec().getTask());
+        return key(
+                service.getSpec().getAnnotations().getName(), service.getSpec().getTask());
     }
 
     String name(Task task) {
@@ -123,7 +126,8 @@ record ProjectServices(Control control, String project) {
     }
 
     private List<String> acceptedNames(Service service) {
-        return List.of(name(service), shortened(service.getSpec().getAnnotations().getName()));
+        return List.of(
+                name(service), shortened(service.getSpec().getAnnotations().getName()));
     }
 
     /** {@code PROJECT-SERVICE-1}, as docker compose would call its container. */

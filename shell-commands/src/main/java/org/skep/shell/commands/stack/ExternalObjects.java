@@ -42,9 +42,12 @@ public final class ExternalObjects {
         networks.removeAll(PredefinedNetworks.NAMES);
 
         ExternalObjects objects = new ExternalObjects();
-        objects.find("network", project.networks(), NetworkSpec::getAnnotations, networks, name -> control.networks().get(name));
-        objects.find("secret", project.secrets(), SecretSpec::getAnnotations, secrets, name -> control.secrets().get(name));
-        objects.find("config", project.configs(), ConfigSpec::getAnnotations, configs, name -> control.configs().get(name));
+        objects.find("network", project.networks(), NetworkSpec::getAnnotations, networks, name -> control.networks()
+                .get(name));
+        objects.find("secret", project.secrets(), SecretSpec::getAnnotations, secrets, name -> control.secrets()
+                .get(name));
+        objects.find("config", project.configs(), ConfigSpec::getAnnotations, configs, name -> control.configs()
+                .get(name));
         return objects.missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Outcome.Several(List.of(), objects.missing));

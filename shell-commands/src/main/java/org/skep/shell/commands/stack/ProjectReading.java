@@ -20,7 +20,8 @@ import org.skep.control.access.Permission;
  * @param files {@code -} is standard input; if there are none, those with the usual names
  * @param sending how the files are sent by who may not read those of this host
  */
-public record ProjectReading(List<String> files, List<String> envFiles, List<String> profiles, Dialect dialect, String sending) {
+public record ProjectReading(
+        List<String> files, List<String> envFiles, List<String> profiles, Dialect dialect, String sending) {
 
     private static final String INPUT = "-";
 

@@ -61,7 +61,8 @@ public final class StackDiff implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         Project read = project.read(session, stack, place);
-        Optional<Outcome> refused = ProjectProblems.tell(read.problems(), session).or(() -> ExternalObjects.check(read, control));
+        Optional<Outcome> refused =
+                ProjectProblems.tell(read.problems(), session).or(() -> ExternalObjects.check(read, control));
         if (refused.isPresent()) {
             return refused.get();
         }

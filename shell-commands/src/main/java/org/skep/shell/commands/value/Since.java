@@ -54,7 +54,9 @@ public record Since(Duration ago, Instant moment, LocalDateTime local) {
     /** @param session of the user; its zone is {@code TZ}, or else {@code SKEP_TZ} from the local client, or else UTC */
     public Instant from(Instant now, Session session) {
         if (local != null) {
-            String tz = session.environment("TZ").or(() -> session.environment("SKEP_TZ")).orElse("");
+            String tz = session.environment("TZ")
+                    .or(() -> session.environment("SKEP_TZ"))
+                    .orElse("");
             return local.atZone(zone(tz)).toInstant();
         }
         return moment != null ? moment : now.minus(ago);

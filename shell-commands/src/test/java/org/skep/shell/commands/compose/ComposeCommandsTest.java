@@ -184,7 +184,8 @@ class ComposeCommandsTest {
 
         printed(up(), "-d");
 
-        ContainerSpec expanded = TaskTemplates.check(deployed(0).getAnnotations(), deployed(0).getTask().getContainer());
+        ContainerSpec expanded = TaskTemplates.check(
+                deployed(0).getAnnotations(), deployed(0).getTask().getContainer());
         assertThat(expanded.getEnvList()).containsExactly("SUBJECT=Hello {{ .Name }}", "TZ=Europe/Berlin");
     }
 
@@ -193,7 +194,8 @@ class ComposeCommandsTest {
         String key = "k".repeat(70);
         given("services: {" + key + ": {image: web}}");
         printed(up(), "-d");
-        Service service = Service.newBuilder().setId("long").setSpec(deployed(0)).build();
+        Service service =
+                Service.newBuilder().setId("long").setSpec(deployed(0)).build();
         control.services.add(service);
 
         ProjectServices known = new ProjectServices(control, "shop");

@@ -46,7 +46,8 @@ class ComposeDifferentialTest {
 
     @Test
     void readsAndPrintsAProjectAsComposeDoes() throws IOException, InterruptedException {
-        Optional<Path> program = Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+        Optional<Path> program = Stream.of(
+                        System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(entry -> Path.of(entry, "docker-compose").toAbsolutePath())
                 .filter(Files::isExecutable)
                 .findFirst();
@@ -61,11 +62,14 @@ class ComposeDifferentialTest {
 
         assertThat(project.problems()).filteredOn(Problem::fatal).isEmpty();
         assertThat(expected).hasSize(SERVICES + 1);
-        expected.forEach((name, service) -> assertThat(values(project.services().get(name.toString()).spec()))
+        expected.forEach((name, service) -> assertThat(
+                        values(project.services().get(name.toString()).spec()))
                 .as("service %s with seed %d", name, SEED)
                 .isEqualTo(values(map(service))));
 
-        Files.writeString(directory.resolve("printed.yaml"), YamlOutput.of(reader.join(request, true).tree()));
+        Files.writeString(
+                directory.resolve("printed.yaml"),
+                YamlOutput.of(reader.join(request, true).tree()));
         Map<?, ?> readBack = composeServices(program.orElseThrow(), "printed.yaml");
 
         assertThat(readBack).hasSize(SERVICES + 1);
@@ -90,7 +94,9 @@ class ComposeDifferentialTest {
                 .redirectError(errors.toFile())
                 .start();
         try {
-            assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("docker-compose has ended").isTrue();
+            assertThat(process.waitFor(2, TimeUnit.MINUTES))
+                    .as("docker-compose has ended")
+                    .isTrue();
         } finally {
             process.destroyForcibly();
         }
@@ -100,7 +106,8 @@ class ComposeDifferentialTest {
         assertThat(process.exitValue()).as("docker-compose: %s", messages).isZero();
         // Compose doubles each dollar in its output.
         String json = Files.readString(output).replace("$$", "$");
-        return map(map(new Load(LoadSettings.builder().build()).loadFromString(json)).get("services"));
+        return map(map(new Load(LoadSettings.builder().build()).loadFromString(json))
+                .get("services"));
     }
 
     /** What a container gets. */
@@ -134,7 +141,8 @@ class ComposeDifferentialTest {
                         .toList(),
                 container.getMountsList().stream()
                         .filter(mount -> mount.getType() == Mount.Type.TMPFS)
-                        .map(mount -> mount.getTarget() + ":size=" + (mount.getTmpfsOptions().getSizeBytes() >> 20) + "m")
+                        .map(mount -> mount.getTarget() + ":size="
+                                + (mount.getTmpfsOptions().getSizeBytes() >> 20) + "m")
                         .toList());
     }
 

@@ -22,19 +22,62 @@ final class ProjectGenerator {
     private static final List<String> NAMES = List.of("SET", "EMPTY", "UNSET", "TZ", "COLOR");
     private static final List<String> OPERATORS = List.of(":-", "-", ":+", "+");
     private static final List<String> TEXT = List.of(
-            "a", "x y", " #", "\\", "\"", "'", "é", "=", ":", "-", "?", "$$", "$ ", "$1", "$SET.", "${TZ}", "${UNSET}",
-            "${SET:?required}", "{\"a\":1}", "{{ .Name }}");
-    private static final List<String> LOOKS_TYPED =
-            List.of("True", "no", "010", "0x1F", "1e3", "1_000", "1.10", "22:22", "~", "null", "2024-01-01", "", "a\nb\n");
+            "a",
+            "x y",
+            " #",
+            "\\",
+            "\"",
+            "'",
+            "é",
+            "=",
+            ":",
+            "-",
+            "?",
+            "$$",
+            "$ ",
+            "$1",
+            "$SET.",
+            "${TZ}",
+            "${UNSET}",
+            "${SET:?required}",
+            "{\"a\":1}",
+            "{{ .Name }}");
+    private static final List<String> LOOKS_TYPED = List.of(
+            "True", "no", "010", "0x1F", "1e3", "1_000", "1.10", "22:22", "~", "null", "2024-01-01", "", "a\nb\n");
 
     private static final List<String> UNQUOTED_VALUE =
             List.of("#ff8800", "a #c", "a\t#c", "x y ", "\\n", "a\"b", "$$", "${SET}", "${V0}", "${UNSET:-{\"a\":1}}");
     private static final List<String> DOUBLE_QUOTED_VALUE = List.of(
-            "\\n", "\\t", "\\a", "\\0101", "\\012", "\\$SET ", "\\\\", "\\\"", "\\'", "\\q", " #x", "'", "\n", "${COLOR}");
+            "\\n",
+            "\\t",
+            "\\a",
+            "\\0101",
+            "\\012",
+            "\\$SET ",
+            "\\\\",
+            "\\\"",
+            "\\'",
+            "\\q",
+            " #x",
+            "'",
+            "\n",
+            "${COLOR}");
     private static final List<String> SINGLE_QUOTED_VALUE = List.of("\\\\", "\\'", "\\n", "$SET", "\"", " #", "\n");
 
     private static final List<String> UNQUOTED_WORD = List.of(
-            "a", "-x", "é", "#c", "\\ ", "\\n", "\\d", "\\\\", "\\\"", "$$X", "${SET}", "{{.A}}", "`a 'b' \\c`",
+            "a",
+            "-x",
+            "é",
+            "#c",
+            "\\ ",
+            "\\n",
+            "\\d",
+            "\\\\",
+            "\\\"",
+            "$$X",
+            "${SET}",
+            "{{.A}}",
+            "`a 'b' \\c`",
             "x$$(a \"b\" \\c)");
     private static final List<String> DOUBLE_QUOTED_WORD =
             List.of("", "a b", "\\$$X", "\\`", "\\\n", "\\t", "\\d", "\\\\", "\\\"", "'", "&&", "(x)", "$$(b)");
@@ -115,7 +158,10 @@ final class ProjectGenerator {
     private String envFile() {
         StringBuilder file = new StringBuilder("# comment\n\nEMPTY\n");
         for (int i = 0; i < 6; i++) {
-            file.append(pick(List.of("", "  ", "export "))).append('V').append(i).append(pick(List.of("=", " = ", ": ")));
+            file.append(pick(List.of("", "  ", "export ")))
+                    .append('V')
+                    .append(i)
+                    .append(pick(List.of("=", " = ", ": ")));
             String afterQuote = pick(List.of("", " # comment", "b", " W=1"));
             file.append(
                     switch (random.nextInt(3)) {

@@ -1,10 +1,10 @@
 package org.skep.docker.api.engine;
 
-import java.util.Optional;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.skep.docker.api.call.Filters;
 import org.skep.docker.api.call.OwnEngine;

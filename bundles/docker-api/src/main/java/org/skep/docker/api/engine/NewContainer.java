@@ -1,10 +1,10 @@
 package org.skep.docker.api.engine;
 
-import java.util.stream.Stream;
-import java.util.Objects;
-import java.util.List;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.docker.api.call.ApiVersion;
 import org.skep.docker.api.call.Call;

@@ -40,9 +40,7 @@ class RegistryLoginTest {
         spec.getTaskBuilder().getContainerBuilder().setImage("example.com/app:1");
 
         new RegistryLogin(Partly.a(Control.class, Map.of("registries", args -> registries)))
-                .apply(
-                        new Call(new Headed(asked, Map.of()), Target.of("/services/create"), List.of()),
-                        spec.build());
+                .apply(new Call(new Headed(asked, Map.of()), Target.of("/services/create"), List.of()), spec.build());
 
         assertThat(logins).hasSize(kept);
     }
