@@ -14,13 +14,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * State directories of earlier versions open, whole. Each was made by the first version that wrote its format, as a swarm of
+ * State directories of earlier versions open, whole. Each was made by a release, as a swarm of
  * one with the process runtime and a certificate that lasts until 2036.
  */
 class StoredStateIT {
 
     @ParameterizedTest
-    @ValueSource(strings = "format-1")
+    @ValueSource(strings = {"format-1", "release-f739695"})
     void stateOfAnEarlierVersionIsAllThere(String format) throws IOException {
         Path work = Distribution.workDirectory("stored-" + format);
         Path state = Files.createDirectory(work.resolve("state"));
@@ -32,7 +32,7 @@ class StoredStateIT {
             node.start();
 
             await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(
-                            said(node, "service", "ls", "--format", "{{.Name}} {{.Replicas}} {{.Image}}"))
+                            said(node, "service", "ls", "--filter", "name=worker", "--format", "{{.Name}} {{.Replicas}} {{.Image}}"))
                     .isEqualTo("worker 1/1 busybox:latest"));
             assertThat(said(node, "service", "history", "--format", "{{.Change}}", "worker")
                             .lines())
@@ -47,7 +47,13 @@ class StoredStateIT {
                     .isEqualTo("{\"disk\":\"ssd\"}");
             assertThat(said(node, "user", "ls", "--format", "{{.Name}} {{.Role}}"))
                     .contains("alice operator");
-            node.skep("logout", "127.0.0.1:5009").expectSuccess();
+            if (format.equals("format-1")) {
+                node.skep("logout", "127.0.0.1:5009").expectSuccess();
+            } else {
+                assertThat(said(node, "secret", "ls", "--format", "{{.Name}}")).isEqualTo("password");
+                assertThat(said(node, "stack", "ls", "--format", "{{.Name}}")).isEqualTo("shop");
+                assertThat(said(node, "stack", "history", "shop").lines()).hasSize(2);
+            }
 
             node.skep("service", "update", "--quiet", "--env-add", "GREETING=again", "worker")
                     .expectSuccess();
