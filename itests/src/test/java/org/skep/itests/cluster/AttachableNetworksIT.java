@@ -135,7 +135,7 @@ class AttachableNetworksIT {
     }
 
     private static boolean pings(Host from, String name) {
-        return runThroughApi(from, "--network dual busybox ping -6 -c 1 -W 5 " + name)
+        return runThroughApi(from, "--network dual busybox ping -6 -c 5 -i 0.3 -W 5 " + name)
                         .status()
                 == 0;
     }

@@ -29,7 +29,7 @@ final class HostRules {
             Map.entry("nodes", "set nodes { type ipv4_addr;"),
             Map.entry("bridges", "set bridges { type ifname;"),
             Map.entry("gateways", "set gateways { type ifname . ipv4_addr;"),
-            Map.entry("gateway", "map gateway { type ifname : ipv4_addr;"),
+            Map.entry("gateway_of", "map gateway_of { type ifname : ipv4_addr;"),
             Map.entry("proxied", "set proxied { type ipv4_addr . inet_proto . inet_service;"),
             Map.entry("reach", "set reach { type ifname . ipv4_addr;"),
             Map.entry("virtual", "set virtual { type ipv4_addr;"),
@@ -79,7 +79,7 @@ final class HostRules {
         for (Overlay overlay : setting.overlays()) {
             String bridge = "\"" + overlay.bridge() + "\"";
             all("bridges").put(bridge, "");
-            all("gateway").put(bridge, overlay.address().address());
+            all("gateway_of").put(bridge, overlay.address().address());
             all("gateways").put(bridge + " . " + overlay.address().address(), "");
         }
         setting.ingress().ifPresent(ingress -> {
@@ -161,7 +161,7 @@ final class HostRules {
         List<String> pre = questions();
         pre.add("iifname . ip daddr @reach " + services);
         // This host answers pings of virtual IPs.
-        pre.add("iifname . ip daddr @reach dnat to iifname map @gateway");
+        pre.add("iifname . ip daddr @reach dnat to iifname map @gateway_of");
         pre.add(Lookups.RULE);
         pre.add("iifname . ip daddr @gateways" + toPorts);
         pre.add(ports);
@@ -223,8 +223,7 @@ final class HostRules {
                 "input",
                 "filter hook input priority -5",
                 List.of(
-                        virtual + "tcp reject with tcp reset",
-                        virtual + "!= icmp reject",
+                        virtual + "!= { icmp, tcp } reject",
                         "ip daddr " + PolicyRouting.SOURCE + " ct status dnat accept",
                         "ip daddr " + PolicyRouting.SOURCE + " ct direction original drop"));
         // The engine does not filter what enters the ingress network. Only published ports and replies may.

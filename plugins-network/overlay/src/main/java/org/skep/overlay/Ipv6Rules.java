@@ -59,8 +59,7 @@ final class Ipv6Rules {
                 "input",
                 "filter hook input priority -5",
                 List.of(
-                        "ip6 daddr @virtual ct direction original meta l4proto tcp reject with tcp reset",
-                        "ip6 daddr @virtual ct direction original meta l4proto != ipv6-icmp reject"));
+                        "ct direction original ct original ip6 daddr @virtual meta l4proto != { ipv6-icmp, tcp } reject"));
         return new RuleTable(TABLE, rules.collections, rules.chains);
     }
 
@@ -73,7 +72,7 @@ final class Ipv6Rules {
             put("reach", "\"" + network.overlay().bridge() + "\" . " + address, "");
             put("virtual", address, "");
             put("vips", address, "goto " + chain);
-            chains.put(chain, Chain.inTurn("", tasks));
+            chains.put(chain, tasks.isEmpty() ? Chain.refusing("[" + network.overlay().ipv6().orElseThrow().address() + "]") : Chain.inTurn("", tasks));
         });
     }
 

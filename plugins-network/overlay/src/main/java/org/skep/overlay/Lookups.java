@@ -39,7 +39,7 @@ record Lookups(Map<String, String> elements, Map<String, Chain> chains) {
                 chain(
                         toServer + " udp dport set " + port + " socket transparent 0 goto dns_restore",
                         "ct original zone set 53 goto dns_restore"));
-        lookups.chains.put("dns_restore", chain("ip daddr set iifname map @gateway udp dport set 53"));
+        lookups.chains.put("dns_restore", chain("ip daddr set iifname map @gateway_of udp dport set 53"));
         for (Overlay overlay : setting.overlays()) {
             String chain = "names_" + overlay.vni();
             lookups.elements.put(

@@ -39,6 +39,16 @@ record RuleTable(String table, Map<String, Elements> collections, Map<String, Ch
     record Chain(String hook, List<String> rules) {
 
         /**
+         * For a virtual IP without tasks: sends TCP to a closed port of this host, which resets the connection. The reset of
+         * nftables' {@code reject} would skip the routing marks. An input rule rejects the other protocols.
+         *
+         * @param host this host's address on the network, in brackets for IPv6
+         */
+        static Chain refusing(String host) {
+            return new Chain("", List.of("meta l4proto tcp dnat to " + host + ":1", "dnat to " + host));
+        }
+
+        /**
          * Leads to one target after the other. Without any, the packet is left to this host, which refuses it.
          *
          * @param condition with a space behind it, or empty

@@ -118,11 +118,10 @@ final class ServicePart {
         add("reach", "\"" + overlay.bridge() + "\" . " + text, "");
         add("virtual", text, "");
         add("vips", text, "goto " + chain);
-        // Without a task, the connection goes to this host, which rejects it.
         chains.put(
                 chain,
                 backends.isEmpty()
-                        ? new Chain("", List.of("dnat to " + overlay.address().address()))
+                        ? Chain.refusing(overlay.address().address())
                         : Chain.inTurn("", backends));
     }
 

@@ -519,6 +519,9 @@ class PublishedPortsTest {
                     if (method.getName().equals("equals")) {
                         return self == arguments[0];
                     }
+                    if (method.getName().equals("getProperty") && arguments[0].equals(NetworkDriver.SOURCE_ADDRESS)) {
+                        return "127.0.0.1";
+                    }
                     throw new AssertionError(method);
                 });
     }
