@@ -674,7 +674,8 @@
           <version>${surefire.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+            <!-- As in skepd. Otherwise the first test that uses SSHD decides which provider handles Ed25519 keys -->
+            <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.apache.sshd.security.registrars=none</argLine>
           </configuration>
         </plugin>
         <plugin>
