@@ -31,8 +31,14 @@ class StoredStateIT {
         try (SkepNode node = new SkepNode(state)) {
             node.start();
 
-            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(
-                            said(node, "service", "ls", "--filter", "name=worker", "--format", "{{.Name}} {{.Replicas}} {{.Image}}"))
+            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(said(
+                            node,
+                            "service",
+                            "ls",
+                            "--filter",
+                            "name=worker",
+                            "--format",
+                            "{{.Name}} {{.Replicas}} {{.Image}}"))
                     .isEqualTo("worker 1/1 busybox:latest"));
             assertThat(said(node, "service", "history", "--format", "{{.Change}}", "worker")
                             .lines())

@@ -175,8 +175,11 @@ class RoutedStackIT {
         swarm.skep("service create --detach --name empty --replicas 0 --network shop_front web:v1");
         TaskContainer web = TaskContainer.on(swarm, "shop_web", hosts.get(2));
         for (String family : List.of("-4", "-6")) {
-            String request = "a=$(ping %s -c 1 empty | grep -m 1 -o '([0-9a-f.:]*)' | tr -d '()'); nc -w 3 $a 80".formatted(family);
-            Swarm.eventually("it is refused with " + family, () -> web.run("sh", "-c", request).err().contains("Connection refused"));
+            String request = "a=$(ping %s -c 1 empty | grep -m 1 -o '([0-9a-f.:]*)' | tr -d '()'); nc -w 3 $a 80"
+                    .formatted(family);
+            Swarm.eventually(
+                    "it is refused with " + family,
+                    () -> web.run("sh", "-c", request).err().contains("Connection refused"));
         }
         swarm.skep("service rm empty");
     }

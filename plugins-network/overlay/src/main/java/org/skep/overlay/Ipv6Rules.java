@@ -72,7 +72,12 @@ final class Ipv6Rules {
             put("reach", "\"" + network.overlay().bridge() + "\" . " + address, "");
             put("virtual", address, "");
             put("vips", address, "goto " + chain);
-            chains.put(chain, tasks.isEmpty() ? Chain.refusing("[" + network.overlay().ipv6().orElseThrow().address() + "]") : Chain.inTurn("", tasks));
+            chains.put(
+                    chain,
+                    tasks.isEmpty()
+                            ? Chain.refusing(
+                                    "[" + network.overlay().ipv6().orElseThrow().address() + "]")
+                            : Chain.inTurn("", tasks));
         });
     }
 

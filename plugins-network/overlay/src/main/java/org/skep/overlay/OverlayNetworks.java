@@ -266,7 +266,9 @@ public final class OverlayNetworks implements NetworkDriver, Departure {
                         "the network is not there" + (failure.isEmpty() ? "" : ": " + failure),
                         "")));
         List<String> faults = new ArrayList<>(ask(plane::faults));
-        faults.addAll(ask(() -> failure.isEmpty() ? List.<String>of() : List.of("its overlay networks are not up to date: " + failure)));
+        faults.addAll(ask(() -> failure.isEmpty()
+                ? List.<String>of()
+                : List.of("its overlay networks are not up to date: " + failure)));
         faults.addAll(interfaces.faults(overlay, ask(plane::overlays)));
         if (!faults.isEmpty()) {
             int more = faults.size() - 1;

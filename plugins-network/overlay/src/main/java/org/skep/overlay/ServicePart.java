@@ -119,10 +119,7 @@ final class ServicePart {
         add("virtual", text, "");
         add("vips", text, "goto " + chain);
         chains.put(
-                chain,
-                backends.isEmpty()
-                        ? Chain.refusing(overlay.address().address())
-                        : Chain.inTurn("", backends));
+                chain, backends.isEmpty() ? Chain.refusing(overlay.address().address()) : Chain.inTurn("", backends));
     }
 
     private void publishedPort(PublishedPort published) {

@@ -15,9 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
-import org.skep.api.command.Role;
 import org.skep.protocol.Service;
-import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.ExecStart;
@@ -25,6 +23,7 @@ import org.skep.protocol.reach.WindowSize;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeReach;
 import org.skep.shell.commands.testing.FakeSession;
+import org.skep.shell.commands.testing.Fakes;
 import org.skep.shell.commands.testing.Lines;
 
 class TaskExecTest {
