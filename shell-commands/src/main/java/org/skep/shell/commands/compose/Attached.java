@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.control.Logs;
@@ -66,6 +68,7 @@ record Attached(ProjectServices known, Session session, boolean prefixes) {
 
     private boolean haveEnded(List<Service> services, Instant since, boolean one, Set<String> told) {
         int ended = 0;
+        boolean abort = false;
         for (Service service : services) {
             List<Task> tasks = known.control().tasks().ofService(service.getId());
             tasks.stream().filter(task -> hasExited(task, since)).forEach(task -> {
@@ -75,8 +78,29 @@ record Attached(ProjectServices known, Session session, boolean prefixes) {
                 }
             });
             ended += TaskStatuses.allEnded(service, tasks) ? 1 : 0;
+            abort |= triggersAbort(service, tasks, since);
         }
-        return ended == services.size() || one && ended > 0;
+        return ended == services.size() || one && abort;
+    }
+
+    /** Whether a container of the service has failed or all have exited, even if the restart policy replaces them. */
+    static boolean triggersAbort(Service service, List<Task> tasks, Instant since) {
+        if (tasks.isEmpty()) {
+            return false;
+        }
+        List<Task> results = results(tasks, since);
+        return TaskStatuses.allEnded(service, tasks)
+                || results.stream().allMatch(task -> hasExited(task, since))
+                || results.stream().anyMatch(task -> hasExited(task, since) && TaskStatuses.hasFailed(task));
+    }
+
+    /** For each slot of one service, the last task that has exited since that time, or else the newest task. */
+    static List<Task> results(List<Task> tasks, Instant since) {
+        List<Task> exited = tasks.stream().filter(task -> hasExited(task, since)).toList();
+        Map<Long, Task> slots = new TreeMap<>();
+        ProjectServices.newest(tasks).forEach(task -> slots.put(task.getSlot(), task));
+        ProjectServices.newest(exited).forEach(task -> slots.put(task.getSlot(), task));
+        return List.copyOf(slots.values());
     }
 
     private static boolean hasExited(Task task, Instant since) {

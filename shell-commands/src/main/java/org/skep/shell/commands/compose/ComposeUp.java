@@ -157,6 +157,12 @@ public final class ComposeUp implements ShellCommand {
         if (build && unbuilt) {
             throw SkepException.user("ARGUMENTS_INVALID", "--build and --no-build exclude each other", "give one");
         }
+        if ((detach || healthy) && (abort || !deciding.isEmpty())) {
+            throw SkepException.user(
+                    "ARGUMENTS_INVALID",
+                    "--detach and --wait cannot be combined with --abort-on-container-exit or --exit-code-from",
+                    "leave out --detach and --wait to get the exit code");
+        }
         Project read = project.read(session, services);
         Optional<Outcome> refused = ProjectProblems.tell(read.problems(), session)
                 .or(() -> ExternalObjects.check(new Selection(services, alone).of(read), control));
@@ -168,6 +174,12 @@ public final class ComposeUp implements ShellCommand {
         }
         Rollout rollout = new Rollout(control, engines, clock, session);
         Project chosen = scaled(new Selection(services, alone).of(read));
+        if (!deciding.isEmpty() && !chosen.services().containsKey(deciding)) {
+            throw SkepException.user(
+                    "ARGUMENTS_INVALID",
+                    "--exit-code-from names " + deciding + ", which this command does not start",
+                    "add " + deciding + " to the services on the command line");
+        }
         if (dryRun) {
             return StackChanges.outcome(control.stacks().rehearse(read.name(), spec(rollout.rehearse(chosen)), prune));
         }
@@ -246,7 +258,7 @@ public final class ComposeUp implements ShellCommand {
             Outcome status;
             if (started.onlyProgramsFailed()) {
                 new Attached(known, session, !bare).follow(ids, begin, first);
-                status = deciding.isEmpty() ? statusOfAll(known, ids) : statusOfDeciding(known);
+                status = deciding.isEmpty() ? statusOfAll(known, ids, begin) : statusOfDeciding(known, begin);
             } else {
                 // A container that cannot start never exits, so there is no end to wait for.
                 new FailureReport(control, session).print(started);
@@ -273,10 +285,12 @@ public final class ComposeUp implements ShellCommand {
     }
 
     /** A failure if any container failed. Containers that are still running are stopped on purpose. */
-    private Outcome statusOfAll(ProjectServices known, Set<String> ids) {
+    private Outcome statusOfAll(ProjectServices known, Set<String> ids, Instant begin) {
         return known.all().stream()
                 .filter(service -> ids.contains(service.getId()))
-                .flatMap(service -> known.newest(service).stream())
+                .map(service -> control.tasks().ofService(service.getId()))
+                .map(tasks -> abort ? Attached.results(tasks, begin) : ProjectServices.newest(tasks))
+                .flatMap(List::stream)
                 .filter(TaskStatuses::hasFailed)
                 .findFirst()
                 .map(task -> abort ? exit(known, task) : Outcome.exit(1, failure(known, task)))
@@ -284,11 +298,16 @@ public final class ComposeUp implements ShellCommand {
     }
 
     /** Status 0 only if every container of the deciding service exited with 0. */
-    private Outcome statusOfDeciding(ProjectServices known) {
-        List<Task> tasks = known.newest(known.named(List.of(deciding)).get(0));
-        return tasks.stream()
+    private Outcome statusOfDeciding(ProjectServices known, Instant begin) {
+        String id = known.named(List.of(deciding)).get(0).getId();
+        List<Task> tasks = Attached.results(control.tasks().ofService(id), begin);
+        Optional<Task> unfinished = tasks.stream()
                 .filter(task -> task.getStatus().getState() != TaskState.COMPLETE)
+                .findFirst();
+        return tasks.stream()
+                .filter(TaskStatuses::hasFailed)
                 .findFirst()
+                .or(() -> unfinished)
                 .map(task -> exit(known, task))
                 .orElseGet(() -> tasks.isEmpty() ? Outcome.failed() : Outcome.exit(0));
     }

@@ -111,6 +111,9 @@ public final class FakeControl implements Control {
     /** How many updates will be told that someone else was faster. */
     public int conflicts;
 
+    /** Runs after each update of a service, in place of the orchestrator. */
+    public Runnable afterServiceUpdate = () -> {};
+
     public ServiceChanges changes = id -> {
         throw new AssertionError("nobody should wait for " + id);
     };
@@ -192,6 +195,7 @@ public final class FakeControl implements Control {
                         .build();
                 services.removeIf(s -> s.getId().equals(id));
                 services.add(service);
+                afterServiceUpdate.run();
                 return service;
             }
 
