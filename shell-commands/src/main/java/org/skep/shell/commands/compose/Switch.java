@@ -13,7 +13,9 @@ import org.skep.control.standing.Goal;
 import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Task;
 import org.skep.shell.commands.Attempts;
+import org.skep.shell.commands.progress.DownNodes;
 import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.service.Asking;
 
@@ -52,10 +54,17 @@ record Switch(Control control, InstantSource clock, Session session) {
         return true;
     }
 
-    /** Until none of these has a task that runs. */
+    /** Waits until none of these services has a running task, and warns about tasks on nodes that are down. */
     void awaitEnd(List<Service> services) throws InterruptedException {
         while (services.stream().anyMatch(this::isLive)) {
             Thread.sleep(LOOK_AGAIN.toMillis());
+        }
+        DownNodes down = new DownNodes(control);
+        for (Service service : services) {
+            List<Task> lost = control.tasks().ofService(service.getId()).stream()
+                    .filter(task -> TaskStatuses.isLive(task) && down.contains(task.getNodeId()))
+                    .toList();
+            down.warn(lost, session);
         }
     }
 
@@ -118,6 +127,8 @@ record Switch(Control control, InstantSource clock, Session session) {
     }
 
     boolean isLive(Service service) {
-        return control.tasks().ofService(service.getId()).stream().anyMatch(TaskStatuses::isLive);
+        DownNodes down = new DownNodes(control);
+        return control.tasks().ofService(service.getId()).stream()
+                .anyMatch(task -> TaskStatuses.isLive(task) && !down.contains(task.getNodeId()));
     }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
@@ -15,7 +14,6 @@ import org.skep.control.Control;
 import org.skep.control.standing.DeploymentStatus;
 import org.skep.control.standing.DeploymentTracker;
 import org.skep.control.standing.Goal;
-import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.value.GoDuration;
@@ -63,11 +61,12 @@ public final class Waiter {
      * @throws SkepException {@code TIMEOUT}
      */
     public void removed(Service service, Session session) throws InterruptedException {
+        DownNodes down = new DownNodes(control);
         while (true) {
             List<Task> left = control.tasks().ofService(service.getId());
             boolean there = find(() -> control.services().get(service.getId())).isPresent();
-            if (!there && left.stream().map(Task::getNodeId).distinct().allMatch(this::isLost)) {
-                warnOfLost(left, session);
+            if (!there && left.stream().map(Task::getNodeId).distinct().allMatch(down::contains)) {
+                down.warn(left, session);
                 return;
             }
             int tasks = left.size();
@@ -84,30 +83,7 @@ public final class Waiter {
         }
     }
 
-    private boolean isLost(String node) {
-        return !node.isEmpty()
-                && find(() -> control.nodes().get(node))
-                        .filter(present -> present.getStatus().getState() != NodeStatus.State.DOWN)
-                        .isEmpty();
-    }
-
-    private void warnOfLost(List<Task> tasks, Session session) {
-        if (!tasks.isEmpty()) {
-            session.err()
-                    .println("WARNING! Tasks of service "
-                            + tasks.get(0).getServiceAnnotations().getName()
-                            + " may still run on nodes that are down: "
-                            + tasks.stream()
-                                    .map(Task::getNodeId)
-                                    .distinct()
-                                    .map(id -> find(() -> control.nodes().get(id))
-                                            .map(node -> node.getDescription().getHostname())
-                                            .orElse(id))
-                                    .collect(Collectors.joining(", ")));
-        }
-    }
-
-    private static <T> Optional<T> find(Supplier<T> look) {
+    static <T> Optional<T> find(Supplier<T> look) {
         try {
             return Optional.of(look.get());
         } catch (SkepException e) {

@@ -27,6 +27,8 @@ import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.LogContext;
 import org.skep.protocol.LogMessage;
 import org.skep.protocol.Mount;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Placement;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.PublishMode;
@@ -513,6 +515,20 @@ class ComposeCommandsTest {
         printed(new ComposeStart(control, CLOCK), "web");
 
         assertThat(spec("web").getReplicated().getReplicas()).isEqualTo(2);
+    }
+
+    @Test
+    void stopDoesNotWaitForANodeThatIsDown() {
+        Node.Builder down = Fakes.node("n2", "host2", false).toBuilder();
+        down.getStatusBuilder().setState(NodeStatus.State.DOWN);
+        control.nodes.add(down.build());
+        Task task = task(inProject("web", 1), 1, TaskState.RUNNING);
+        control.tasks.set(0, task.toBuilder().setNodeId("n2").build());
+
+        printed(new ComposeStop(control, List.of(containers), CLOCK), "--project-name", "shop");
+
+        assertThat(spec("web").getReplicated().getReplicas()).isZero();
+        assertThat(session.warned()).contains("shop_web may still run on nodes that are down: host2");
     }
 
     @Test
