@@ -6,6 +6,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
@@ -47,6 +49,12 @@ public final class ComposeStart implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         ProjectServices known = new ProjectServices(control, project.name(session));
+        if (known.all().isEmpty()) {
+            throw SkepException.user(
+                    ErrorCodes.NOT_FOUND,
+                    "project " + known.project() + " has no services to start",
+                    "\"compose up -d\" creates its services");
+        }
         Switch power = new Switch(control, clock, session);
         List<Service> started = known.ofFiles(services).stream().map(power::on).toList();
         power.awaitStart(known.project(), started);

@@ -532,6 +532,12 @@ class ComposeCommandsTest {
     }
 
     @Test
+    void startFailsIfTheProjectDoesNotExist() {
+        assertThatThrownBy(() -> printed(new ComposeStart(control, CLOCK), "--project-name", "shop"))
+                .hasMessage("project shop has no services to start");
+    }
+
+    @Test
     void oneOffCommandsAreLeftAlone() {
         allRun();
         Service.Builder once = inProject("web_run", 1).toBuilder();
