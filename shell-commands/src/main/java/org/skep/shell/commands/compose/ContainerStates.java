@@ -67,8 +67,9 @@ record ContainerStates(Set<String> paused, Set<String> checked, Set<String> unhe
         if (isUp(task)) {
             return "Up " + Ages.words(since) + (isPaused(task) ? " (Paused)" : remark(health(task)));
         }
-        if (status.getState() == TaskState.SHUTDOWN
-                || TaskStatuses.exitCode(task).isPresent()) {
+        boolean hadContainer = !LocalContainers.id(task).isEmpty();
+        boolean stopped = status.getState() == TaskState.SHUTDOWN && hadContainer;
+        if (stopped || TaskStatuses.exitCode(task).isPresent()) {
             return "Exited (" + status.getContainer().getExitCode() + ") " + Ages.words(since) + " ago";
         }
         return Texts.capital(status.getState().name())

@@ -618,6 +618,15 @@ class ComposeCommandsTest {
     }
 
     @Test
+    void aTaskThatWasStoppedBeforeItHadAContainerHasNoExitCode() {
+        task(inProject("web", 1), 1, TaskState.SHUTDOWN);
+
+        assertThat(printed(new ComposePs(control, List.of(containers), CLOCK), "--project-name", "shop", "-a"))
+                .contains("Shutdown")
+                .doesNotContain("Exited");
+    }
+
+    @Test
     void saysWhoIsHealthy() {
         Service db = inProject("db", 1);
         inContainer(db, "c1");

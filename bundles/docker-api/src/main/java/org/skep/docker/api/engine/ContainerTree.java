@@ -17,6 +17,9 @@ final class ContainerTree {
 
     private static final String NEVER = "0001-01-01T00:00:00Z";
 
+    /** The exit code that engines report for a container that could not start. */
+    private static final int START_FAILED = 128;
+
     private ContainerTree() {}
 
     static Map<String, Object> of(Task task) {
@@ -55,11 +58,18 @@ final class ContainerTree {
                 .put("Restarting", false)
                 .put("Dead", false)
                 .put("Pid", status.getContainer().getPid())
-                .put("ExitCode", status.getContainer().getExitCode())
+                .put("ExitCode", exitCode(status))
                 .put("Error", status.getErr())
                 .put("StartedAt", status.hasRunningSince() ? Tree.time(status.getRunningSince()) : NEVER)
                 .put("FinishedAt", ended ? Tree.time(status.getTimestamp()) : NEVER)
                 .build();
+    }
+
+    /** A task that failed without an exit code has the stored value 0, which clients would take for success. */
+    private static int exitCode(TaskStatus status) {
+        int code = status.getContainer().getExitCode();
+        boolean failed = status.getState() == TaskState.FAILED || status.getState() == TaskState.REJECTED;
+        return failed && code == 0 ? START_FAILED : code;
     }
 
     private static Map<String, Object> config(Task task, ContainerSpec spec) {
