@@ -89,15 +89,18 @@ final class Moving {
                         move -> stage(Optional.ofNullable(tasks.get(move.taskId())), move, taken)));
     }
 
-    /** A task that is wanted no more has been replaced by the one that is; the mark goes from one that cannot move. */
+    /** A task that ended has moved only if its replacement is on the target node. A failed move removes the mark. */
     private static Stage stage(Optional<Task> task, Move move, Set<Place> taken) {
-        if (task.filter(Moving::wanted).isEmpty()) {
+        if (task.isEmpty()) {
             return Stage.MOVED;
+        }
+        Place next = new Place(task.get().getServiceId(), task.get().getSlot(), move.toNode());
+        if (!wanted(task.get())) {
+            return taken.contains(next) ? Stage.MOVED : Stage.STAYED;
         }
         if (!task.get().hasRelocation()) {
             return Stage.STAYED;
         }
-        Place next = new Place(task.get().getServiceId(), task.get().getSlot(), move.toNode());
         return taken.contains(next) ? Stage.MOVING : Stage.WAITING;
     }
 
@@ -128,7 +131,7 @@ final class Moving {
         if (!stayed.isEmpty()) {
             throw SkepException.state(
                     "NOT_MOVED",
-                    stayed.size() + " of " + moves.size() + " tasks stayed where they were: "
+                    stayed.size() + " of " + moves.size() + " tasks did not reach their new nodes: "
                             + String.join(", ", stayed.subList(0, Math.min(stayed.size(), MOST_LINES)))
                             + (stayed.size() > MOST_LINES ? ", ..." : ""),
                     "their new tasks did not come up: see \"service ps\"");

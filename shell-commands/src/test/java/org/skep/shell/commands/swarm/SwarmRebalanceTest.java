@@ -83,8 +83,20 @@ class SwarmRebalanceTest {
     }
 
     @Test
+    void aTaskThatIsReplacedOnItsOldNodeHasNotMoved() {
+        Task arrived = Fakes.task(web, 2, 2, TaskState.RUNNING);
+        control.tasks.clear();
+        control.tasks.add(Fakes.task(web, 1, 1, TaskState.FAILED));
+        control.tasks.add(Fakes.task(web, 1, 2, TaskState.RUNNING));
+        control.tasks.add(Fakes.task(web, 2, 1, TaskState.SHUTDOWN));
+        control.tasks.add(arrived.toBuilder().setNodeId("n2").build());
+
+        assertThatThrownBy(this::run).hasMessage("1 of 2 tasks did not reach their new nodes: web.1");
+    }
+
+    @Test
     void namesWhatStayed() {
-        assertThatThrownBy(this::run).hasMessage("2 of 2 tasks stayed where they were: web.1, web.2");
+        assertThatThrownBy(this::run).hasMessage("2 of 2 tasks did not reach their new nodes: web.1, web.2");
         assertThatThrownBy(() -> run("--max-parallel", "0"))
                 .hasMessageContaining("'0' is not a number of tasks: use 1 to");
     }
