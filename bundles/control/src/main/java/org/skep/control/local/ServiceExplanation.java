@@ -10,6 +10,7 @@ import org.skep.api.scheduling.PlacementStrategy;
 import org.skep.control.Services.Explanation;
 import org.skep.control.standing.Place;
 import org.skep.control.standing.Standing;
+import org.skep.control.standing.UnavailableNodes;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -38,10 +39,14 @@ final class ServiceExplanation {
 
     List<Explanation> lines() {
         String placement = placement();
+        Optional<String> unavailable = UnavailableNodes.describe(view.nodes().all());
         Stream<Explanation> places = standing.places().stream().map(place -> {
             List<String> reasons = new ArrayList<>(place.reasons());
             if (placed(place.task())) {
                 reasons.add(1, placement);
+            }
+            if (UnavailableNodes.affect(place.task())) {
+                unavailable.ifPresent(reasons::add);
             }
             return new Explanation(place.task().getId(), place.name(), reasons);
         });

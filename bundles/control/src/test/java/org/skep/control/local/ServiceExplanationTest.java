@@ -127,6 +127,19 @@ class ServiceExplanationTest {
     }
 
     @Test
+    void aPendingTaskNamesTheNodesThatAreNotAvailable() {
+        var drained = manager.givenNode("n2", "beta").toBuilder();
+        drained.getSpecBuilder().setAvailability(NodeSpec.Availability.DRAIN);
+        manager.store.write(tx -> tx.update(drained.build()));
+        String error = "no suitable node (1 node not available for new tasks)";
+        manager.givenTask(webTask("t1", TaskState.PENDING, error).clearNodeId());
+
+        List<String> reasons = only("web").reasons();
+
+        assertThat(reasons).containsExactly("no node can take it: " + error, "not available: beta is drained");
+    }
+
+    @Test
     void aFailingTaskTellsItsErrorAndItsNextStart() {
         manager.givenTask(
                 webTask("t1", TaskState.FAILED, "task: non-zero exit (1)").setDesiredState(TaskState.SHUTDOWN));

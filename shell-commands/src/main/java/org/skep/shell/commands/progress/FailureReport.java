@@ -10,6 +10,7 @@ import org.skep.control.Control;
 import org.skep.control.Logs;
 import org.skep.control.standing.DeploymentStatus;
 import org.skep.control.standing.ServiceStatus;
+import org.skep.control.standing.UnavailableNodes;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.shell.commands.listing.Texts;
@@ -27,6 +28,9 @@ public record FailureReport(Control control, Session session) {
             lines.add(cause.name()
                     + (cause.state() == ServiceStatus.State.FAILED ? " failed: " : " is not ready: ")
                     + cause.reason());
+            if (cause.standing().places().stream().anyMatch(place -> UnavailableNodes.affect(place.task()))) {
+                UnavailableNodes.describe(control.nodes().list()).ifPresent(nodes -> lines.add("  " + nodes));
+            }
             if (cause.failedTask().isPresent()) {
                 lines.addAll(log(cause.failedTask().get()));
             }

@@ -1,0 +1,57 @@
+package org.skep.control.standing;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus;
+
+/** Names the nodes that the scheduler only counts. The task's error keeps the text that swarm mode uses. */
+public final class UnavailableNodes {
+
+    private static final String SCHEDULER_TEXT = "not available for new tasks";
+    private static final int MAX_NAMED = 5;
+
+    private UnavailableNodes() {}
+
+    /** Whether the task is pending and its error counts nodes that are not available. */
+    public static boolean affect(Task task) {
+        TaskStatus status = task.getStatus();
+        return status.getState() == TaskState.PENDING && status.getErr().contains(SCHEDULER_TEXT);
+    }
+
+    /** Such as {@code not available: host2 is drained, host3 is down}; empty if all nodes are available. */
+    public static Optional<String> describe(Collection<Node> nodes) {
+        List<String> all = nodes.stream()
+                .flatMap(node -> reason(node).map(reason -> name(node) + " is " + reason).stream())
+                .sorted()
+                .toList();
+        if (all.isEmpty()) {
+            return Optional.empty();
+        }
+        int named = Math.min(all.size(), MAX_NAMED);
+        String rest = named < all.size() ? ", and " + (all.size() - named) + " more" : "";
+        return Optional.of("not available: " + String.join(", ", all.subList(0, named)) + rest);
+    }
+
+    private static Optional<String> reason(Node node) {
+        NodeStatus.State state = node.getStatus().getState();
+        if (state != NodeStatus.State.READY) {
+            return Optional.of(state.name().toLowerCase(Locale.ROOT));
+        }
+        return switch (node.getSpec().getAvailability()) {
+            case DRAIN -> Optional.of("drained");
+            case PAUSE -> Optional.of("paused");
+            default -> Optional.empty();
+        };
+    }
+
+    private static String name(Node node) {
+        String hostname = node.getDescription().getHostname();
+        return hostname.isEmpty() ? node.getId() : hostname;
+    }
+}
