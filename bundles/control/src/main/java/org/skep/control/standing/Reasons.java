@@ -86,9 +86,10 @@ final class Reasons {
         if (failures < 2) {
             return next;
         }
-        return task.getCrashLoop().getRejected()
-                ? "earlier tasks were rejected; " + next + ", or at once with \"service update --force\""
-                : "crash loop, " + failures + " tasks failed one after another; " + next;
+        String cause = task.getCrashLoop().getRejected()
+                ? "earlier tasks were rejected"
+                : "crash loop, " + failures + " tasks failed one after another";
+        return cause + "; " + next + ", or at once with \"service update --force\"";
     }
 
     private String ended(Task task) {

@@ -214,8 +214,8 @@ class ServiceExplanationTest {
                         .setNextTry(Timestamp.newBuilder().setSeconds(NOW.getEpochSecond() + 40))));
 
         assertThat(only("web").reasons())
-                .contains(
-                        "ready on node alpha: crash loop, 4 tasks failed one after another; next start at 2026-11-20T12:00:43Z");
+                .contains("ready on node alpha: crash loop, 4 tasks failed one after another;"
+                        + " next start at 2026-11-20T12:00:43Z, or at once with \"service update --force\"");
     }
 
     @Test
