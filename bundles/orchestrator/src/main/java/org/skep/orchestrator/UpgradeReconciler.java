@@ -113,11 +113,15 @@ final class UpgradeReconciler implements Reconciler {
                 calm = 0;
                 hindered = 0;
                 step(view, upgrade, next);
+            } else if (!upgrade.getObstacle().isEmpty()) {
+                change(upgrade, changed -> changed.clearObstacle());
             }
         } else {
             calm = 0;
             hindered++;
-            if (hindered >= PATIENCE && !obstacle.equals(upgrade.getObstacle())) {
+            // A new leader starts counting again, but must not leave an outdated obstacle in the store.
+            boolean report = hindered >= PATIENCE || !upgrade.getObstacle().isEmpty();
+            if (report && !obstacle.equals(upgrade.getObstacle())) {
                 LOG.warn("The upgrade to {} stands still: {}", upgrade.getTo().getVersion(), obstacle);
                 change(upgrade, changed -> changed.setObstacle(obstacle));
             }

@@ -155,6 +155,20 @@ class UpgradesTest {
     }
 
     @Test
+    void anObstacleIsClearedBeforeTheNextStep() {
+        workers(2);
+        begin();
+        loops.advance(Duration.ofSeconds(65));
+        assertThat(upgrade().getObstacle()).isEqualTo("w01 has not started again in 2.0.0 yet");
+
+        restart("w01");
+        loops.advance(Duration.ofSeconds(1));
+
+        assertThat(upgrade().getObstacle()).isEmpty();
+        assertThat(upgrade().getRestartingList()).containsExactly("w01");
+    }
+
+    @Test
     void itStandsStillWhereAServiceHasLostTasks() {
         workers(2);
         service("poor", TaskState.PENDING);
