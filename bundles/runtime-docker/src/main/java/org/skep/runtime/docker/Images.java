@@ -1,12 +1,14 @@
 package org.skep.runtime.docker;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.command.PullImageCmd;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.AuthConfig;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -77,19 +79,38 @@ final class Images {
 
     /**
      * Nobody can be asked for what was built, loaded or renamed here. With containerd's image store, the engine gives that
-     * a digest, too: the image's own ID, whatever it came from.
+     * a digest, too: the image's own ID, whatever it came from. The image's identity decides then.
      */
     private boolean isFromRegistry(String image) throws InterruptedException {
         try {
             InspectImageResponse found =
                     engine.ask(client -> client.inspectImageCmd(image).exec());
             List<String> digests = Objects.requireNonNullElse(found.getRepoDigests(), List.of());
-            return digests.stream()
-                    .anyMatch(digest ->
-                            digest.startsWith(repository(image) + "@") && !digest.endsWith("@" + found.getId()));
+            String prefix = repository(image) + "@";
+            return digests.contains(prefix + found.getId())
+                    ? wasPulled(found.getId(), repository(image))
+                    : digests.stream().anyMatch(digest -> digest.startsWith(prefix));
         } catch (DockerException unknown) {
             return false;
         }
+    }
+
+    /** @throws DockerException if the engine is older than API 1.53, which added the identity of images */
+    private boolean wasPulled(String id, String repository) throws InterruptedException {
+        JsonNode image = engine.ask(client -> {
+            String path = "/v1.53/images/" + id + "/json";
+            try (EngineConnection connection = EngineConnection.open(engine.address(), "GET", path, Map.of(), "")) {
+                return JSON.readTree(connection.body());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        for (JsonNode source : image.at("/Identity/Pull")) {
+            if (repository(source.path("Repository").asText()).equals(repository)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** As engines write it. */

@@ -248,6 +248,15 @@ class SlowEngineTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"docker.io/library/app, 1", "docker.io/library/other, 0"})
+    void pullsATagAgainIfTheContainerdStoreHasItFromThatRepository(String source, int expected) throws Exception {
+        List<String> pulls = pulling("app@c1", "{\"status\":\"Image is up to date\"}");
+        answer("/v1.53/images/c1/json", () -> "{\"Identity\":{\"Pull\":[{\"Repository\":\"" + source + "\"}]}}");
+        new Images(engine, Duration.ofSeconds(10)).refresh("app:1", "");
+        assertThat(pulls).hasSize(expected);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"{\"errorDetail\":{\"message\":\"connection refused\"}}", ""})
     void runsTheImageThatIsHereIfItsRegistryDoesNotGiveIt(String answer) throws Exception {
         List<String> pulls = pulling("app@sha256:0", answer);
