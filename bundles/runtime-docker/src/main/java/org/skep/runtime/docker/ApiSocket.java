@@ -46,6 +46,15 @@ record ApiSocket(Optional<Path> engine, Path api, SocketRelay relay) {
                 : mount;
     }
 
+    /**
+     * Starts the relay if a stopped container mounts its socket. After a reboot, the file exists but no process listens on it.
+     *
+     * @return false if the container needs the relay and the relay cannot be started
+     */
+    boolean prepareRestart(ContainerRecord container) {
+        return !container.hasMounted(relay.socket().toString()) || relay.start();
+    }
+
     private boolean isEngine(String source) {
         try {
             return engine.isPresent() && Files.isSameFile(Path.of(source), engine.get());

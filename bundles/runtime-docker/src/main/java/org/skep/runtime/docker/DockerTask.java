@@ -157,7 +157,7 @@ final class DockerTask implements TaskController {
             if (begun || container.name().equals(task.name())) {
                 return takeOver();
             }
-            if (!container.hasEnded() || !container.isOn(task.nodeId())) {
+            if (!container.hasEnded() || !container.isOn(task.nodeId()) || !api.prepareRestart(container)) {
                 return false;
             }
             // They may have been made anew since.

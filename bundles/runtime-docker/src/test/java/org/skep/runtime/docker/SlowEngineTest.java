@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -389,6 +391,28 @@ class SlowEngineTest {
                         true));
         assertThat(asked).contains("/v1.45/containers/c1/stop");
         task.close();
+    }
+
+    /** As after a reboot. */
+    @Test
+    void startsTheRelayForAReusedContainerThatMountsIt(@TempDir Path state) throws Exception {
+        ApiSocket api =
+                new ApiSocket(Optional.of(Path.of("/engine.sock")), Files.createFile(state.resolve("docker.sock")));
+        String stopped = container("exited", TaskBuilder.shell("exit 3").on("n1"))
+                .replace("/state/docker.sock", api.relay().socket().toString());
+        answers.countDown();
+        answer(200, stopped);
+        TaskDescription description =
+                TaskBuilder.of(ContainerConfig.of("app:1").resumes("c1")).on("n1");
+        TaskController task = deaf(description, api);
+        try {
+            task.prepare();
+            assertThat(api.relay().hasRunSince(Instant.MAX)).isTrue();
+            assertThat(asked).doesNotContain("/v1.45/containers/create");
+        } finally {
+            api.relay().stop();
+            task.close();
+        }
     }
 
     @ParameterizedTest
