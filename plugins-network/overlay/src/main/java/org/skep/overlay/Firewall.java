@@ -34,6 +34,10 @@ final class Firewall {
 
     private List<String> admitted = List.of();
     private boolean removed;
+
+    /** Whether this instance has ever written the table. */
+    private boolean written;
+
     private List<String> warnings = List.of();
 
     Firewall(Host host) {
@@ -48,6 +52,7 @@ final class Firewall {
             table = null;
             host.run(change, "nft", "-f", "-");
             table = wanted;
+            written = true;
         }
         List<String> rules = admission(setting, services);
         if (!rules.equals(admitted)) {
@@ -159,7 +164,7 @@ final class Firewall {
 
     /** Whether what is in force is from an earlier life of the daemon. */
     boolean isInherited() throws InterruptedException {
-        return table == null && isThere();
+        return !written && isThere();
     }
 
     private boolean isThere() throws InterruptedException {

@@ -51,6 +51,16 @@ class PolicyRoutingTest {
         assertThat(plane.faults()).isEmpty();
     }
 
+    /** As after a reboot while the managers are unreachable. */
+    @Test
+    void repairsItsOwnRulesWithoutManagers() throws Exception {
+        plane.rely(false);
+        plane.ensure(map, SmallSwarm.FRONT);
+        machine.routes().removeIf(line -> line.startsWith("5100:"));
+        plane.watch(map);
+        assertThat(machine.routes()).anyMatch(line -> line.startsWith("5100:"));
+    }
+
     @Test
     void reportsAChainThatWasFlushed() throws Exception {
         plane.ensure(map, SmallSwarm.FRONT);
