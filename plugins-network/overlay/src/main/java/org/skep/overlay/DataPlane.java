@@ -191,17 +191,43 @@ final class DataPlane {
         if (!latest && firewall.isInherited()) {
             return;
         }
-        boolean whole = overlays.isEmpty()
-                || overlays.values().stream().allMatch(links::areUp)
-                        && firewall.isWhole()
-                        && ipv6.isWhole()
-                        && routing.faults().isEmpty();
-        if (!whole) {
+        if (!isIntact()) {
             invalidate();
             check(map);
         } else if (!ports.taken().isEmpty()) {
             follow(map);
         }
+    }
+
+    /**
+     * As {@link #watch}, for a task that has just started. The failure of another network does not fail the task.
+     *
+     * @param names the engine's names of the task's networks
+     * @return whether the result also holds for tasks on other networks
+     */
+    boolean verify(NetworkMap map, Collection<String> names) throws InterruptedException {
+        try {
+            watch(map);
+            return true;
+        } catch (SkepException e) {
+            boolean routed = map.networks().values().stream()
+                    .flatMap(network -> Overlay.of(network).stream())
+                    .filter(overlay -> names.contains(overlay.name()))
+                    .allMatch(overlay -> overlays.containsValue(overlay) && routing.isRouted(overlay));
+            if (!routed || !isIntact()) {
+                throw e;
+            }
+            LOG.debug("Networks {} are intact despite a failure", names, e);
+            return false;
+        }
+    }
+
+    private boolean isIntact() throws InterruptedException {
+        return overlays.isEmpty()
+                || overlays.values().stream().allMatch(links::areUp)
+                        && firewall.isWhole()
+                        && ipv6.isWhole()
+                        && routing.faults().isEmpty();
     }
 
     private void invalidate() {

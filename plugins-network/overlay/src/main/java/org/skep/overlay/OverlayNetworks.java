@@ -28,6 +28,7 @@ import org.skep.api.network.NetworkDriver;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.SwarmNetworks;
 import org.skep.api.node.Departure;
+import org.skep.api.runtime.NetworkConnection;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskDescription;
 import org.slf4j.Logger;
@@ -182,12 +183,15 @@ public final class OverlayNetworks implements NetworkDriver, Departure {
     @Override
     public void verify(TaskDescription task) throws InterruptedException {
         long requested = System.nanoTime();
+        List<String> networks =
+                task.networks().stream().map(NetworkConnection::runtimeName).toList();
         Collection<Overlay> overlays = ask(() -> {
             // Tasks that start together share one check.
             if (lastVerified - requested < 0) {
                 long begin = System.nanoTime();
-                plane.watch(map());
-                lastVerified = begin;
+                if (plane.verify(map(), networks)) {
+                    lastVerified = begin;
+                }
             }
             if (!task.ports().isEmpty()) {
                 standalone.look();

@@ -194,6 +194,10 @@ final class PolicyRouting {
                 .map(value -> "rp_filter of " + overlay.bridge() + " is " + value + ", not " + LOOSE_FILTER);
     }
 
+    boolean isRouted(Overlay overlay) {
+        return written.contains(overlay);
+    }
+
     /** Makes the next {@link #write} write everything. */
     void invalidate() {
         written = Set.of();

@@ -38,6 +38,19 @@ class DataPlaneTest {
     }
 
     @Test
+    void aNetworkThatCannotComeUpFailsOnlyItsOwnTasks() throws Exception {
+        machine.unwanted.add("f");
+        swarm.attachable();
+        plane.ensure(map(), SmallSwarm.INGRESS);
+
+        machine.flush();
+        assertThat(plane.verify(map(), List.of("0-ingress"))).isFalse();
+
+        machine.flush();
+        assertThatThrownBy(() -> plane.verify(map(), List.of("front"))).hasMessageContaining("no bridge for f");
+    }
+
+    @Test
     void tellsTheKernelWhoIsOnOtherHosts() throws Exception {
         swarm.task("a", "one", 11, true);
         swarm.task("b", "two", 21, true);
