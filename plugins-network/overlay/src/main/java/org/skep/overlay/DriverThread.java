@@ -1,6 +1,8 @@
 package org.skep.overlay;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
@@ -24,16 +26,32 @@ final class DriverThread {
         return worker;
     });
 
+    /** Work that was scheduled before {@link #start}, in order. */
+    private final List<Runnable> pending = new ArrayList<>();
+
+    private boolean started;
+
     DriverThread() {
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    /** No thread exists before this call. */
+    synchronized void start() {
+        started = true;
+        pending.forEach(Runnable::run);
+        pending.clear();
     }
 
     void execute(Runnable work) {
         later(work, Duration.ZERO);
     }
 
-    void later(Runnable work, Duration delay) {
+    synchronized void later(Runnable work, Duration delay) {
+        if (!started) {
+            pending.add(() -> later(work, delay));
+            return;
+        }
         try {
             executor.schedule(work, delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
@@ -41,6 +59,7 @@ final class DriverThread {
         }
     }
 
+    /** Call this after {@link #start}. */
     void every(Duration period, Runnable work) {
         executor.scheduleWithFixedDelay(work, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
     }

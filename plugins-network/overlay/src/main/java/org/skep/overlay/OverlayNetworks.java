@@ -115,7 +115,12 @@ public final class OverlayNetworks implements NetworkDriver, Departure {
                 facts -> follow(map -> plane.serve(map, facts)),
                 container -> thread.execute(() -> repair(container)));
         thread.execute(() -> encrypt(wireGuard::find));
+    }
+
+    @Activate
+    void start() {
         keys.onRenewal(() -> thread.execute(() -> encrypt(wireGuard::renewKey)));
+        thread.start();
         thread.every(WATCH, () -> follow(plane::watch));
         thread.every(CHECK, () -> followAll(plane::check));
         // The end of a task causes no look at the containers, so this removes the entries of its host ports.

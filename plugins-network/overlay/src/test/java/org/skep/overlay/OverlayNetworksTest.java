@@ -47,6 +47,7 @@ class OverlayNetworksTest extends SwarmNetworkDriverContract {
     private OverlayNetworks start() {
         OverlayNetworks started = new OverlayNetworks(machine, machine, machine, machine, check, keys);
         started.setSwarm(swarm.networks);
+        started.start();
         return started;
     }
 
