@@ -48,6 +48,10 @@ public final class Agent implements Departure {
     private static final long CLOSE_SECONDS = 5;
 
     private final ThreadLoop loop = new ThreadLoop("agent");
+
+    /** References are bound before activation, and the worker must start before it receives them. */
+    private final DeferredExecutor calls = new DeferredExecutor(loop::execute);
+
     private final ExecutorService workers = workers();
     private final ManagerMessages word = new ManagerMessages();
     private final SwarmPlugins plugins = new SwarmPlugins(loop, workers);
@@ -55,7 +59,8 @@ public final class Agent implements Departure {
     private final SwarmVersion version;
     private final SelfDescription self;
     private final Worker worker;
-    private final Runnable deaf;
+    private final Drivers drivers;
+    private Runnable deaf;
     private final AtomicReference<NodeCredentials.Follower> followed = new AtomicReference<>(() -> {});
 
     @Activate
@@ -64,6 +69,7 @@ public final class Agent implements Departure {
             @Reference SwarmMembership membership,
             @Reference Drivers drivers,
             @Reference KnownNetworks networks) {
+        this.drivers = drivers;
         version = new SwarmVersion(config.version(), loop, workers);
         self = new SelfDescription(
                 config, drivers, networks::containers, MemoryPlaces::any, plugins::state, version::state);
@@ -81,8 +87,13 @@ public final class Agent implements Departure {
                 Clock.systemUTC(),
                 () -> ThreadLocalRandom.current().nextDouble(),
                 word::heard);
-        deaf = drivers.onChange(() -> loop.execute(worker::driversChanged));
-        loop.execute(worker::start);
+        calls.execute(worker::start);
+    }
+
+    @Activate
+    void start() {
+        deaf = drivers.onChange(() -> calls.execute(worker::driversChanged));
+        calls.start();
     }
 
     /** The best there is: the leader of this JVM rather than a connection. */
@@ -91,11 +102,11 @@ public final class Agent implements Departure {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void setDispatcher(Dispatcher dispatcher) {
-        loop.execute(() -> worker.reach(Optional.of(dispatcher)));
+        calls.execute(() -> worker.reach(Optional.of(dispatcher)));
     }
 
     void unsetDispatcher(Dispatcher dispatcher) {
-        loop.execute(() -> worker.unreach(dispatcher));
+        calls.execute(() -> worker.unreach(dispatcher));
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
@@ -119,8 +130,8 @@ public final class Agent implements Departure {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     void setCredentials(NodeCredentials credentials) {
         self.set(credentials);
-        loop.execute(worker::describe);
-        NodeCredentials.Follower follower = credentials.follow(() -> loop.execute(worker::describe));
+        calls.execute(worker::describe);
+        NodeCredentials.Follower follower = credentials.follow(() -> calls.execute(worker::describe));
         followed.getAndSet(follower).close();
     }
 
@@ -133,7 +144,7 @@ public final class Agent implements Departure {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     void setAddresses(NodeAddresses addresses) {
         self.set(addresses);
-        loop.execute(worker::describe);
+        calls.execute(worker::describe);
     }
 
     void unsetAddresses(NodeAddresses addresses) {
@@ -143,32 +154,32 @@ public final class Agent implements Departure {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     void setBundles(SwarmBundles value) {
         bundles.set(value);
-        loop.execute(() -> plugins.use(Optional.of(value)));
+        calls.execute(() -> plugins.use(Optional.of(value)));
     }
 
     void unsetBundles(SwarmBundles value) {
         if (bundles.compareAndSet(value, null)) {
-            loop.execute(() -> plugins.use(Optional.empty()));
+            calls.execute(() -> plugins.use(Optional.empty()));
         }
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     void setVersions(SkepVersions value) {
-        loop.execute(() -> version.use(Optional.of(value)));
-        loop.execute(worker::describe);
+        calls.execute(() -> version.use(Optional.of(value)));
+        calls.execute(worker::describe);
     }
 
     void unsetVersions(SkepVersions value) {
-        loop.execute(() -> version.use(Optional.empty()));
+        calls.execute(() -> version.use(Optional.empty()));
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     void setApiCertificates(ApiCertificates value) {
-        loop.execute(() -> worker.use(Optional.of(value)));
+        calls.execute(() -> worker.use(Optional.of(value)));
     }
 
     void unsetApiCertificates(ApiCertificates value) {
-        loop.execute(() -> worker.use(Optional.empty()));
+        calls.execute(() -> worker.use(Optional.empty()));
     }
 
     @Override
@@ -186,14 +197,14 @@ public final class Agent implements Departure {
 
     private void endTasks() throws InterruptedException {
         CompletableFuture<List<String>> empty = new CompletableFuture<>();
-        loop.execute(() -> worker.depart().thenAccept(empty::complete));
+        calls.execute(() -> worker.depart().thenAccept(empty::complete));
         try {
             List<String> left = empty.get(DEPARTURE_SECONDS, TimeUnit.SECONDS);
             if (!left.isEmpty()) {
                 throw leftBehind(String.join("; ", left), null);
             }
         } catch (TimeoutException | ExecutionException e) {
-            loop.execute(worker::giveUp);
+            calls.execute(worker::giveUp);
             throw leftBehind("some tasks did not stop in " + DEPARTURE_SECONDS + " s", e);
         }
     }
@@ -207,7 +218,7 @@ public final class Agent implements Departure {
         deaf.run();
         followed.get().close();
         CompletableFuture<Void> done = new CompletableFuture<>();
-        loop.execute(() -> {
+        calls.execute(() -> {
             worker.close();
             done.complete(null);
         });
