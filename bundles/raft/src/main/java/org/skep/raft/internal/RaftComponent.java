@@ -4,6 +4,7 @@ import java.security.cert.CertificateException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jgroups.JChannel;
 import org.jgroups.stack.Protocol;
 import org.osgi.framework.BundleContext;
@@ -42,9 +43,14 @@ public final class RaftComponent {
 
     private static final long SNAPSHOT_ENTRIES = 10_000;
 
+    private final BundleContext bundles;
     private final Registered registered;
-    private final RaftMember member;
-    private final ServiceRegistration<Consensus> consensus;
+
+    /** A member starts its thread when it is constructed. */
+    private final Supplier<RaftMember> newMember;
+
+    private RaftMember member;
+    private ServiceRegistration<Consensus> consensus;
 
     @Activate
     public RaftComponent(
@@ -59,9 +65,10 @@ public final class RaftComponent {
             @Reference Store store,
             @Reference StateMachine state,
             @Reference Daemon daemon) {
+        this.bundles = bundles;
         registered = new Registered(bundles);
         Peers peers = new Peers(membership.nodeId(), () -> endpoints(managers));
-        member = new RaftMember(
+        newMember = () -> new RaftMember(
                 config.stateDir().resolve("raft"),
                 () -> snapshotEntries(store.view()),
                 membership,
@@ -87,6 +94,11 @@ public final class RaftComponent {
                 state,
                 registered,
                 daemon);
+    }
+
+    @Activate
+    void start() {
+        member = newMember.get();
         consensus = bundles.registerService(Consensus.class, member, null);
     }
 
