@@ -121,7 +121,8 @@ final class NetworkForms {
                 attachments(told.getNetworksMap()),
                 ports(told.getHostPortsList()),
                 told.getServing(),
-                told.getNameServersList()));
+                told.getNameServersList(),
+                told.getLocalGateway()));
     }
 
     private static Map<String, Attachment> attachments(Map<String, Attached> told) {

@@ -193,6 +193,10 @@ final class Notices {
         if (named.getNetworksCount() == 0) {
             return Optional.empty();
         }
+        named.setLocalGateway(task.getNetworksList().stream()
+                .map(NetworkAttachment::getNetwork)
+                .anyMatch(network ->
+                        !network.getSpansSwarm() && !network.getSpec().getInternal()));
         Optional<Node> node = view.nodes().get(task.getNodeId());
         named.setId(task.getId())
                 .setServiceId(task.getServiceId())

@@ -12,8 +12,9 @@ import java.util.function.BiFunction;
  * @param whole false for a task of another host that is on networks which this one is not on
  * @param nameServers that it asks for all other names; empty for those of the host
  * @param stack of the asker's service; empty if it has none
+ * @param localGateway whether the asker is also on a network of its host that is not internal
  */
-record Sight(List<NetworkNames> networks, boolean whole, List<String> nameServers, String stack) {
+record Sight(List<NetworkNames> networks, boolean whole, List<String> nameServers, String stack, boolean localGateway) {
 
     /**
      * @param name in lower case, alone or as {@code NAME.NETWORK}
@@ -41,7 +42,7 @@ record Sight(List<NetworkNames> networks, boolean whole, List<String> nameServer
 
     /** Whether the asker has no route out of the swarm. Its queries must then not leave either: names can carry data. */
     boolean isInternal() {
-        return networks.stream().allMatch(NetworkNames::internal);
+        return !localGateway && networks.stream().allMatch(NetworkNames::internal);
     }
 
     /** Whether an address belongs to one of the networks. */

@@ -44,7 +44,9 @@ final class SwarmNames {
         return !tasks.containsKey(asker)
                 && networks.stream().anyMatch(network -> network.isForContainers(asker))
                 && from(asker).addresses(name).isEmpty()
-                && new Sight(networks, true, List.of(), "").addresses(name).isPresent();
+                && new Sight(networks, true, List.of(), "", false)
+                        .addresses(name)
+                        .isPresent();
     }
 
     /** What is seen from an address: nothing, if it is on none of the networks. */
@@ -59,10 +61,11 @@ final class SwarmNames {
                     seen,
                     seen.size() == task.networks().size(),
                     task.nameServers(),
-                    service == null ? "" : service.stack());
+                    service == null ? "" : service.stack(),
+                    task.localGateway());
         }
         // A container that joined by itself, or this host.
         return new Sight(
-                networks.stream().filter(network -> network.contains(asker)).toList(), true, List.of(), "");
+                networks.stream().filter(network -> network.contains(asker)).toList(), true, List.of(), "", false);
     }
 }

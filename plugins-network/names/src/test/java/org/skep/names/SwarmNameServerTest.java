@@ -194,6 +194,20 @@ class SwarmNameServerTest {
 
         networks.put(task("asker", "asker-id", Map.of("front", ASKER + "/24", "back", "127.1.2.11/24"), List.of()));
         assertThat(addresses(ask("example.org"))).as("with a second network").containsExactly("192.0.2.1");
+
+        Task only = task("asker", "asker-id", Map.of("front", ASKER + "/24"), List.of());
+        networks.put(new Task(
+                only.id(),
+                only.serviceId(),
+                only.name(),
+                only.hostname(),
+                only.nodeId(),
+                only.networks(),
+                only.hostPorts(),
+                only.serving(),
+                only.nameServers(),
+                true));
+        assertThat(addresses(ask("example.org"))).as("with a bridge network").containsExactly("192.0.2.1");
     }
 
     @Test

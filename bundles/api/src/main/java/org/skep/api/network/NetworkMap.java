@@ -135,6 +135,7 @@ public record NetworkMap(
      * @param hostPorts ports that lead to it at the address of its host, where others cannot reach it otherwise
      * @param serving whether it is to get new connections: it runs, is healthy, and is to go on
      * @param nameServers that it asks for names which are not the swarm's; empty for those of its host
+     * @param localGateway whether it is also on a network of its host, such as a bridge network, that is not internal
      */
     public record Task(
             String id,
@@ -145,11 +146,26 @@ public record NetworkMap(
             Map<String, Attachment> networks,
             List<PublishedPort> hostPorts,
             boolean serving,
-            List<String> nameServers) {
+            List<String> nameServers,
+            boolean localGateway) {
         public Task {
             networks = Map.copyOf(networks);
             hostPorts = List.copyOf(hostPorts);
             nameServers = List.copyOf(nameServers);
+        }
+
+        /** A task that is only on networks that span the swarm. */
+        public Task(
+                String id,
+                String serviceId,
+                String name,
+                String hostname,
+                String nodeId,
+                Map<String, Attachment> networks,
+                List<PublishedPort> hostPorts,
+                boolean serving,
+                List<String> nameServers) {
+            this(id, serviceId, name, hostname, nodeId, networks, hostPorts, serving, nameServers, false);
         }
 
         /** One that asks the name servers of its host. */
