@@ -33,6 +33,8 @@ class EveryObjectTest {
             "Annotations.indices",
             "NodeSpec.membership",
             "ClusterSpec.acceptance_policy",
+            // Docker's clients do not know it, and their updates keep it
+            "ClusterSpec.restrict_operators",
             "CAConfig.external_cas",
             "CAConfig.signing_ca_cert",
             "CAConfig.signing_ca_key",

@@ -1,5 +1,6 @@
 package org.skep.shell.commands.host;
 
+import org.skep.shell.keys.JdkEd25519;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -11,6 +12,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HostKeysTest {
+
+    static {
+        // SSHD lists its key types once for the JVM, and later tests need Ed25519.
+        JdkEd25519.install();
+    }
 
     @TempDir
     Path directory;

@@ -1,5 +1,6 @@
 package org.skep.shell.commands.host;
 
+import org.skep.shell.keys.JdkEd25519;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -22,6 +23,11 @@ import org.skep.shell.commands.testing.FakeSession;
 /** The host is an SSH server in this JVM, with keys of two kinds. It lets nobody in. */
 @Timeout(60)
 class SshLoginTest {
+
+    static {
+        // SSHD lists its key types once for the JVM, and later tests need Ed25519.
+        JdkEd25519.install();
+    }
 
     @TempDir
     private Path temp;
