@@ -674,8 +674,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <!-- As in skepd. Otherwise the first test that uses SSHD decides which provider handles Ed25519 keys -->
-            <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.apache.sshd.security.registrars=none</argLine>
+            <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
           </configuration>
         </plugin>
         <plugin>
