@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -68,7 +69,12 @@ class RoutedStackIT {
         swarm = Swarm.of(
                 hosts.all().subList(0, 1), hosts.all().subList(1, hosts.all().size()));
         Path file = Files.writeString(hosts.get(1).home().resolve("compose.yaml"), STACK);
-        swarm.skep("stack deploy -c " + file + " shop");
+        // Three services start one after the other, which takes a busy machine more than the usual minute.
+        swarm.anyManager()
+                .skepd()
+                .shell()
+                .run("stack deploy --resolve-image never -c " + file + " shop", "", Duration.ofMinutes(5))
+                .expectSuccess();
     }
 
     @AfterAll

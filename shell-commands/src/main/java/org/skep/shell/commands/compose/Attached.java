@@ -96,7 +96,8 @@ record Attached(ProjectServices known, Session session, boolean prefixes) {
 
     /** For each slot of one service, the last task that has exited since that time, or else the newest task. */
     static List<Task> results(List<Task> tasks, Instant since) {
-        List<Task> exited = tasks.stream().filter(task -> hasExited(task, since)).toList();
+        List<Task> exited =
+                tasks.stream().filter(task -> hasExited(task, since)).toList();
         Map<Long, Task> slots = new TreeMap<>();
         ProjectServices.newest(tasks).forEach(task -> slots.put(task.getSlot(), task));
         ProjectServices.newest(exited).forEach(task -> slots.put(task.getSlot(), task));

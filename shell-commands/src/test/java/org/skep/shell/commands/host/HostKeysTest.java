@@ -1,6 +1,5 @@
 package org.skep.shell.commands.host;
 
-import org.skep.shell.keys.JdkEd25519;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.util.List;
 import org.apache.sshd.common.signature.BuiltinSignatures;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.shell.keys.JdkEd25519;
 
 class HostKeysTest {
 

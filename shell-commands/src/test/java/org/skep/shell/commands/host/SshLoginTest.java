@@ -1,6 +1,5 @@
 package org.skep.shell.commands.host;
 
-import org.skep.shell.keys.JdkEd25519;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.shell.commands.testing.FakeSession;
+import org.skep.shell.keys.JdkEd25519;
 
 /** The host is an SSH server in this JVM, with keys of two kinds. It lets nobody in. */
 @Timeout(60)
