@@ -27,10 +27,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.command.Outcome;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.Lines;
+import org.skep.shell.keys.JdkEd25519;
 
 /** The host is an SSH server in this JVM. */
 @Timeout(60)
 class AtOnceTest {
+
+    static {
+        // SSHD lists its key types once for the JVM, and later tests need Ed25519.
+        JdkEd25519.install();
+    }
 
     @TempDir
     private Path temp;
