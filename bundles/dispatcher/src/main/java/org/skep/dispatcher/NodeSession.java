@@ -78,6 +78,14 @@ final class NodeSession {
         return open;
     }
 
+    /**
+     * Whether the log and request streams of a remote call may join this session. These calls carry no session ID. A late call
+     * from an abandoned remote session must not replace the streams of the leader's own agent, which would not notice.
+     */
+    boolean acceptsRemoteStreams() {
+        return open && !(facts instanceof LocalOutlet);
+    }
+
     /** The node made itself heard. From any thread. */
     void heard(Instant now) {
         heard = now;

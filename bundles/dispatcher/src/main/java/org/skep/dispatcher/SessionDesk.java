@@ -102,7 +102,7 @@ final class SessionDesk {
 
     void subscribe(NodeSession session, Outlet<SubscriptionMessage> outlet) {
         loop.execute(() -> {
-            if (session.isOpen()) {
+            if (session.acceptsRemoteStreams()) {
                 session.subscribeThrough(outlet);
                 logs.nodeCame(session);
             } else {
@@ -121,7 +121,7 @@ final class SessionDesk {
 
     void listen(NodeSession session, Outlet<ReachRequest> outlet) {
         loop.execute(() -> {
-            if (session.isOpen()) {
+            if (session.acceptsRemoteStreams()) {
                 session.listenThrough(outlet);
             } else {
                 outlet.end(Ending.replaced());

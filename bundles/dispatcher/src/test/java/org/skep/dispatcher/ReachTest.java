@@ -90,6 +90,18 @@ class ReachTest extends RemoteNodes {
         assertThat(toNode.take(input("late")).toCompletableFuture()).isCompletedExceptionally();
     }
 
+    /** The agent began a remote session just before its own manager became the leader. */
+    @Test
+    void aLateCallOfAnAbandonedSessionDoesNotDisplaceTheLocalAgent() {
+        FakeWorker own = new FakeWorker(leader, "n3");
+        loops.settle();
+        Answer<ListenRequest, ReachRequest> late = listen(wire.from(daemon()));
+        leader.ask("n3", QUESTION, ears);
+        loops.settle();
+        assertThat(own.questions).hasSize(1);
+        assertThat(late.messages).isEmpty();
+    }
+
     @Test
     void asksItsOwnNodeWithoutAConnection() {
         FakeWorker own = new FakeWorker(leader, "n1");
