@@ -47,6 +47,7 @@
     <module>bundles/testkit</module>
     <module>bundles/jobs</module>
     <module>bundles/alerts</module>
+    <module>bundles/images</module>
     <module>plugins-network</module>
     <module>plugins-network/ingress</module>
     <module>plugins-network/names</module>
@@ -218,6 +219,11 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.files</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.images</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

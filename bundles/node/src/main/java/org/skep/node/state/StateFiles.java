@@ -22,6 +22,7 @@ public final class StateFiles {
     private static final String EVENTS_FILE = "events.db";
     private static final String WORKER_DIR = "worker";
     private static final String FILES_DIR = "files";
+    private static final String IMAGES_DIR = "images";
     private static final String LOG_ARCHIVE_DIR = "log-archive";
 
     private final Path directory;
@@ -85,6 +86,7 @@ public final class StateFiles {
         wipeStore();
         Files.deleteIfExists(directory.resolve(EVENTS_FILE));
         DirectoryTree.delete(directory.resolve(FILES_DIR));
+        DirectoryTree.delete(directory.resolve(IMAGES_DIR));
         Path raftDirectory = directory.resolve(RAFT_DIR);
         Path oldRaftDirectory = directory.resolve(OLD_RAFT_DIR);
         DirectoryTree.delete(oldRaftDirectory);

@@ -1,0 +1,359 @@
+package org.skep.images.internal;
+
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.api.SkepException;
+import org.skep.api.file.DurableFile;
+import org.skep.api.file.IoReasons;
+import org.skep.api.runtime.SwarmImageName;
+import org.skep.protocol.image.BlobChunk;
+
+/**
+ * The directory of this manager's blobs. Each file is named by its digest. A file's modification time is the start of
+ * its grace period, so that the grace period survives a restart. Thread-safe.
+ */
+final class BlobDirectory {
+
+    /** How long a blob is kept before a manifest must refer to the blob. */
+    static final Duration GRACE_PERIOD = Duration.ofHours(1);
+
+    private static final String DIGEST_PREFIX = "sha256:";
+    private static final String UPLOAD_PREFIX = "upload-";
+    private static final int COPY_BUFFER_BYTES = 64 << 10;
+
+    /** Syncing a whole layer at once would stall the Raft log's writes to the same disk. */
+    private static final long SYNC_INTERVAL_BYTES = 16 << 20;
+
+    private final Path directory;
+    private final InstantSource clock;
+    private final LongSupplier freeBytes;
+
+    /** The blobs of the manifests that are being replicated and committed, by push ID. */
+    private final Map<String, Hold> holds = new HashMap<>();
+
+    private long usedBytes;
+
+    private record Hold(Set<String> digests, Instant until) {}
+
+    /** @param freeBytes supplies the free space of the directory's file system */
+    BlobDirectory(Path directory, InstantSource clock, LongSupplier freeBytes) {
+        this.directory = directory;
+        this.clock = clock;
+        this.freeBytes = freeBytes;
+        try {
+            for (Path file : files()) {
+                if (file.getFileName().toString().startsWith(UPLOAD_PREFIX)) {
+                    Files.delete(file);
+                } else {
+                    usedBytes += Files.size(file);
+                }
+            }
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    private List<Path> files() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+    }
+
+    private Path file(String digest) {
+        return directory.resolve(RegistryErrors.checkDigest(digest).substring(DIGEST_PREFIX.length()));
+    }
+
+    private SkepException failed(IOException e) {
+        return SkepException.resource(
+                "IMAGE_STORE_FAILED", "a manager cannot access " + directory + ": " + IoReasons.of(e), "", e);
+    }
+
+    /** Returns empty if this manager does not have the blob. */
+    OptionalLong size(String digest) {
+        try {
+            return OptionalLong.of(Files.size(file(digest)));
+        } catch (NoSuchFileException e) {
+            return OptionalLong.empty();
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    /** Reads a part of a blob. The result is shorter than {@code length} only at the end of the blob. */
+    BlobChunk read(String digest, long offset, int length) {
+        try (FileChannel file = FileChannel.open(file(digest))) {
+            ByteBuffer data = ByteBuffer.allocate((int) Math.min(length, Math.max(0, file.size() - offset)));
+            while (data.hasRemaining() && file.read(data, offset + data.position()) > 0) {
+                // Read until the buffer is full.
+            }
+            return BlobChunk.newBuilder()
+                    .setData(UnsafeByteOperations.unsafeWrap(data.flip()))
+                    .setBlobSize(file.size())
+                    .build();
+        } catch (NoSuchFileException e) {
+            throw RegistryErrors.blobUnknown(digest);
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    void copy(String digest, long offset, long length, OutputStream target) throws IOException {
+        try (InputStream in = Files.newInputStream(file(digest))) {
+            in.skipNBytes(offset);
+            byte[] buffer = new byte[COPY_BUFFER_BYTES];
+            long remaining = length;
+            while (remaining > 0) {
+                int count = in.read(buffer, 0, (int) Math.min(buffer.length, remaining));
+                if (count < 0) {
+                    throw new EOFException("the blob " + digest + " is too short");
+                }
+                target.write(buffer, 0, count);
+                remaining -= count;
+            }
+        }
+    }
+
+    /**
+     * Restarts a blob's grace period.
+     *
+     * @return whether this manager has the blob
+     */
+    synchronized boolean touch(String digest) {
+        try {
+            Files.setLastModifiedTime(file(digest), FileTime.from(clock.instant()));
+            return true;
+        } catch (NoSuchFileException e) {
+            return false;
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    /** Keeps blobs until {@link #markCommitted} finds the push, or the grace period ends. */
+    synchronized void hold(String pushId, Collection<Blob> blobs) {
+        Set<String> digests = blobs.stream().map(Blob::digest).collect(Collectors.toSet());
+        holds.put(pushId, new Hold(digests, clock.instant().plus(GRACE_PERIOD)));
+    }
+
+    /** Ends the holds and grace periods of committed manifests, so that removing an image frees space immediately. */
+    synchronized void markCommitted(Collection<StoredManifest> manifests) {
+        manifests.forEach(manifest -> holds.remove(manifest.pushId()));
+        holds.values().removeIf(hold -> !hold.until().isAfter(clock.instant()));
+        Set<String> referenced = digests(manifests);
+        try {
+            for (Path file : files()) {
+                if (referenced.contains(digest(file)) && isInGracePeriod(file)) {
+                    Files.setLastModifiedTime(file, FileTime.from(Instant.EPOCH));
+                }
+            }
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    /** Whether {@link #deleteUnused} would delete a blob. */
+    synchronized boolean hasUnused(Collection<StoredManifest> manifests) {
+        try {
+            return !unusedFiles(manifests).isEmpty();
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    /** Deletes the blobs that are not in these manifests, not held, and not in their grace period. */
+    synchronized void deleteUnused(Collection<StoredManifest> manifests) {
+        try {
+            for (Path file : unusedFiles(manifests)) {
+                long size = Files.size(file);
+                Files.delete(file);
+                usedBytes -= size;
+            }
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    private List<Path> unusedFiles(Collection<StoredManifest> manifests) throws IOException {
+        Set<String> kept = digests(manifests);
+        holds.values().forEach(hold -> kept.addAll(hold.digests()));
+        List<Path> unused = new ArrayList<>();
+        for (Path file : files()) {
+            // The name of an upload is not a digest.
+            if (SwarmImageName.isDigest(digest(file)) && !kept.contains(digest(file)) && !isInGracePeriod(file)) {
+                unused.add(file);
+            }
+        }
+        return unused;
+    }
+
+    private static Set<String> digests(Collection<StoredManifest> manifests) {
+        return manifests.stream()
+                .flatMap(manifest -> manifest.allBlobs().stream())
+                .map(Blob::digest)
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    private static String digest(Path file) {
+        return DIGEST_PREFIX + file.getFileName();
+    }
+
+    private boolean isInGracePeriod(Path file) throws IOException {
+        return Files.getLastModifiedTime(file).toInstant().plus(GRACE_PERIOD).isAfter(clock.instant());
+    }
+
+    Upload startUpload(StorageLimits limits) {
+        try {
+            Files.createDirectories(
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            return new Upload(directory.resolve(UPLOAD_PREFIX + UUID.randomUUID()), limits);
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    synchronized void requireSpace(long bytes, StorageLimits limits) {
+        limits.check(usedBytes + bytes, freeBytes.getAsLong() - bytes);
+    }
+
+    private synchronized void allocate(long bytes, StorageLimits limits) {
+        requireSpace(bytes, limits);
+        usedBytes += bytes;
+    }
+
+    private synchronized void release(long bytes) {
+        usedBytes -= bytes;
+    }
+
+    private synchronized void add(Path temporary, String digest) throws IOException {
+        long replacedBytes = size(digest).orElse(0);
+        Files.setLastModifiedTime(temporary, FileTime.from(clock.instant()));
+        Files.move(temporary, file(digest), StandardCopyOption.ATOMIC_MOVE);
+        usedBytes -= replacedBytes;
+    }
+
+    /**
+     * A blob that is being written. Closing the upload discards the blob unless it was committed. A failed write throws
+     * {@link SkepException}, so that callers can distinguish it from a failure of their input.
+     */
+    final class Upload extends OutputStream {
+
+        private final Path temporary;
+        private final FileChannel channel;
+        private final StorageLimits limits;
+        private final MessageDigest hash = Blob.newHash();
+        private long size;
+        private long syncedSize;
+        private boolean ended;
+
+        private Upload(Path temporary, StorageLimits limits) throws IOException {
+            this.temporary = temporary;
+            this.limits = limits;
+            channel = FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        }
+
+        synchronized long size() {
+            return size;
+        }
+
+        /** Writes the rest of a stream. */
+        void append(InputStream content) throws IOException {
+            byte[] buffer = new byte[COPY_BUFFER_BYTES];
+            int count;
+            do {
+                count = content.readNBytes(buffer, 0, buffer.length);
+                write(buffer, 0, count);
+            } while (count == buffer.length);
+        }
+
+        @Override
+        public void write(int value) {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public synchronized void write(byte[] data, int offset, int length) {
+            if (ended) {
+                throw failed(new IOException("the upload was cancelled"));
+            }
+            allocate(length, limits);
+            size += length;
+            hash.update(data, offset, length);
+            try {
+                ByteBuffer remaining = ByteBuffer.wrap(data, offset, length);
+                while (remaining.hasRemaining()) {
+                    channel.write(remaining);
+                }
+                if (size - syncedSize >= SYNC_INTERVAL_BYTES) {
+                    channel.force(false);
+                    syncedSize = size;
+                }
+            } catch (IOException e) {
+                throw failed(e);
+            }
+        }
+
+        /** Stores the blob durably, and starts its grace period. */
+        synchronized Blob commit(Optional<String> expectedDigest) {
+            Blob blob = Blob.of(hash, size);
+            if (expectedDigest.isPresent() && !expectedDigest.get().equals(blob.digest())) {
+                throw RegistryErrors.digestMismatch(expectedDigest.get(), blob.digest());
+            }
+            try {
+                channel.force(true);
+                channel.close();
+                add(temporary, blob.digest());
+                ended = true;
+                DurableFile.syncDirectory(directory);
+            } catch (IOException e) {
+                throw failed(e);
+            }
+            return blob;
+        }
+
+        @Override
+        public synchronized void close() {
+            if (ended) {
+                return;
+            }
+            ended = true;
+            try {
+                channel.close();
+                Files.deleteIfExists(temporary);
+            } catch (IOException e) {
+                throw failed(e);
+            }
+            release(size);
+        }
+    }
+}

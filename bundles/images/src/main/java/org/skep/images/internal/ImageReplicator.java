@@ -1,0 +1,114 @@
+package org.skep.images.internal;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.skep.api.SkepException;
+import org.skep.api.swarm.Swarm;
+import org.skep.store.Change;
+import org.skep.store.View;
+import org.skep.store.loop.Loop.Timer;
+import org.skep.store.loop.Reconciler;
+import org.skep.store.loop.Timers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps this manager's blobs in step with the catalog, and periodically removes expired images and uploads. */
+final class ImageReplicator implements Reconciler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ImageReplicator.class);
+    private static final String RESOURCE_PREFIX = "org.skep.images/";
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(15);
+    private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(5);
+
+    private final ManagerImageStore store;
+    private final UploadSessions uploads;
+    private Timers timers;
+    private Timer retry = () -> {};
+    private boolean warned;
+
+    ImageReplicator(ManagerImageStore store, UploadSessions uploads) {
+        this.store = store;
+        this.uploads = uploads;
+    }
+
+    @Override
+    public void attach(Timers loopTimers) {
+        timers = loopTimers;
+    }
+
+    @Override
+    public void resync(View view) throws InterruptedException {
+        timers.after(CLEANUP_INTERVAL, this::cleanUp);
+        if (!view.pluginResources().withIdPrefix(RESOURCE_PREFIX).isEmpty()) {
+            reconcile();
+        }
+    }
+
+    @Override
+    public void changed(View view, List<Change> changes) throws InterruptedException {
+        if (changes.stream().anyMatch(change -> change.id().startsWith(RESOURCE_PREFIX))) {
+            reconcile();
+        }
+    }
+
+    private void cleanUp() throws InterruptedException {
+        timers.after(CLEANUP_INTERVAL, this::cleanUp);
+        uploads.discardIdle();
+        try {
+            store.catalog().removeExpired();
+        } catch (SkepException e) {
+            LOG.debug("Cannot remove expired images: {}", e.line());
+        }
+        reconcile();
+    }
+
+    private void reconcile() throws InterruptedException {
+        retry.cancel();
+        List<SkepException> failures = synchronize();
+        if (!failures.isEmpty()) {
+            if (!warned) {
+                LOG.warn(
+                        "Cannot update this manager's copy of the images yet: {}",
+                        failures.get(0).line());
+            }
+            retry = timers.after(RETRY_DELAY, this::reconcile);
+        }
+        warned = !failures.isEmpty();
+    }
+
+    /** Deletes unused blobs and fetches missing blobs. Continues after a failure, and returns the failures. */
+    List<SkepException> synchronize() throws InterruptedException {
+        List<SkepException> failures = new ArrayList<>();
+        Swarm swarm = store.catalog().swarm();
+        List<StoredManifest> manifests = List.of();
+        try {
+            manifests = ImageCatalog.manifests(swarm.localView());
+            store.blobs().markCommitted(manifests);
+            // The local state may be old, such as while Raft replays its log. Only a current state permits deletion.
+            if (store.blobs().hasUnused(manifests)) {
+                store.blobs().deleteUnused(ImageCatalog.manifests(swarm.view()));
+            }
+        } catch (SkepException e) {
+            failures.add(e);
+        }
+        List<Blob> needed = manifests.stream()
+                .flatMap(manifest -> manifest.allBlobs().stream())
+                .distinct()
+                .toList();
+        List<ManagerPeer> peers = store.peers().get();
+        for (Blob blob : needed) {
+            try {
+                store.fetch(blob, peers);
+            } catch (SkepException e) {
+                failures.add(e);
+            }
+        }
+        return failures;
+    }
+
+    @Override
+    public String toString() {
+        return "images";
+    }
+}

@@ -1,0 +1,81 @@
+package org.skep.images.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.junit.jupiter.api.Test;
+import org.skep.api.runtime.SwarmImageName;
+
+class ImageArchiveLoaderTest extends ImageStoreFixture {
+
+    private static final byte[] LAYER = new byte[2000];
+
+    /** An archive in the format of Engine 20.10, in which the second layer is a link to the first. */
+    private static byte[] archive(String layerPath, String repoTags) throws IOException {
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        try (TarArchiveOutputStream tar = new TarArchiveOutputStream(archive)) {
+            add(tar, layerPath, LAYER);
+            TarArchiveEntry link = new TarArchiveEntry("b/layer.tar", TarConstants.LF_SYMLINK);
+            link.setLinkName("../" + layerPath);
+            tar.putArchiveEntry(link);
+            tar.closeArchiveEntry();
+            add(tar, "c.json", CONFIG);
+            String contents = "[{\"Config\":\"c.json\",\"RepoTags\":%s,\"Layers\":[\"%s\",\"b/layer.tar\"]}]";
+            add(tar, "manifest.json", bytes(contents.formatted(repoTags, layerPath)));
+        }
+        return archive.toByteArray();
+    }
+
+    private static void add(TarArchiveOutputStream tar, String name, byte[] content) throws IOException {
+        TarArchiveEntry entry = new TarArchiveEntry(name);
+        entry.setSize(content.length);
+        tar.putArchiveEntry(entry);
+        tar.write(content);
+        tar.closeArchiveEntry();
+    }
+
+    private List<SwarmImageName> load(byte[] archive, Optional<SwarmImageName> name) throws InterruptedException {
+        return new ImageArchiveLoader(first.store).load(new ByteArrayInputStream(archive), name);
+    }
+
+    @Test
+    void storesEachNameWithoutItsRegistry() throws Exception {
+        List<SwarmImageName> names =
+                load(archive("a/layer.tar", "[\"app:1\",\"example.com:5000/team/app:2\"]"), Optional.empty());
+
+        assertThat(names)
+                .extracting(name -> name.withDigest("").toString())
+                .containsExactly("skep.internal/app:1", "skep.internal/team/app:2");
+        assertThat(catalog.find("app", "1").orElseThrow().blobs())
+                .containsExactly(Blob.of(CONFIG), Blob.of(LAYER), Blob.of(LAYER));
+    }
+
+    @Test
+    void unnamedImageNeedsATag() throws Exception {
+        byte[] archive = archive("a/layer.tar", "null");
+
+        assertThatThrownBy(() -> load(archive, Optional.empty())).hasMessageContaining("has no name");
+        assertThat(load(archive, Optional.of(SwarmImageName.parse("app")))).hasSize(1);
+    }
+
+    @Test
+    void storesNoImageFromABadArchive() throws Exception {
+        byte[] truncated = Arrays.copyOf(archive("a/layer.tar", "[\"app:1\"]"), 1000);
+        byte[] wrongDigest = archive("blobs/sha256/" + "0".repeat(64), "[\"app:1\"]");
+
+        assertThatThrownBy(() -> load(truncated, Optional.empty())).hasMessageContaining("incomplete or damaged");
+        assertThatThrownBy(() -> load(wrongDigest, Optional.empty())).hasMessageContaining("has the digest");
+        assertThatThrownBy(() -> load(bytes("hello"), Optional.empty())).hasMessageStartingWith("cannot load images");
+        assertThat(catalog.list()).isEmpty();
+        assertThat(directory.resolve("m1")).isEmptyDirectory();
+    }
+}

@@ -1,0 +1,177 @@
+package org.skep.images.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.skep.api.runtime.SwarmImageName;
+import org.skep.images.SwarmImages;
+
+class ManagerImageStoreTest extends ImageStoreFixture {
+
+    private static final byte[] OLD = bytes("old layer");
+    private static final byte[] NEW = bytes("new layer");
+
+    private List<SwarmImageName> names() throws InterruptedException {
+        return catalog.list().stream().map(SwarmImages.StoredImage::name).toList();
+    }
+
+    @Test
+    void commitsOnlyWithAMajority() throws Exception {
+        managers.get(1).remainingCalls = 0;
+        SwarmImageName stored = push("app:1", OLD);
+        assertThat(managers.get(2).has(OLD)).isTrue();
+        assertThat(catalog.list().get(0).platforms()).containsExactly("linux/arm64");
+
+        managers.get(2).remainingCalls = 0;
+
+        assertThatThrownBy(() -> push("app:1", NEW)).hasMessageStartingWith("only 1 of 3 managers");
+        assertThat(names()).containsExactly(stored);
+    }
+
+    @Test
+    void managerFetchesMissingBlobsAfterThePushingManagerIsLost() throws Exception {
+        push("app:1", OLD);
+        TestManager third = managers.get(2);
+        assertThat(third.has(OLD)).isFalse();
+        first.remainingCalls = 0;
+
+        assertThat(third.synchronize()).isEmpty();
+
+        assertThat(third.has(OLD)).isTrue();
+    }
+
+    @Test
+    void downloadContinuesAtAnotherManager() throws Exception {
+        byte[] layer = new byte[5 * RemoteImages.CHUNK_BYTES + 7];
+        new Random(1).nextBytes(layer);
+        push("app:1", layer);
+        first.remainingCalls = 2;
+        ByteArrayOutputStream copy = new ByteArrayOutputStream();
+
+        new RemoteImages(List.copyOf(managers)).copyBlob(Blob.of(layer).digest(), 3, layer.length - 3, copy);
+
+        assertThat(copy.toByteArray()).isEqualTo(Arrays.copyOfRange(layer, 3, layer.length));
+    }
+
+    @Test
+    void reserveAppliesToUploadsAndCopies() throws Exception {
+        push("app:1", OLD);
+        first.freeBytes = 2L << 30;
+        managers.get(2).freeBytes = 2L << 30;
+
+        assertThatThrownBy(() -> first.upload(NEW)).hasMessageContaining("reserve of 2GiB");
+        assertThat(managers.get(2).synchronize()).isNotEmpty();
+        assertThat(managers.get(2).has(OLD)).isFalse();
+    }
+
+    @Test
+    void rejectsInvalidSettings() {
+        ImageSettings settings = new ImageSettings();
+
+        assertThatThrownBy(() -> settings.validate(ImageSettings.QUOTA, "lots"))
+                .hasMessage("invalid quota: \"lots\"");
+        assertThatThrownBy(() -> settings.validate(ImageSettings.RESERVE, "0")).hasMessage("invalid reserve: \"0\"");
+    }
+
+    @Test
+    void removalFreesBlobsOnlyWithACurrentState() throws Exception {
+        push("app:1", OLD);
+        push("app:2", NEW);
+        first.synchronize();
+        catalog.remove(SwarmImageName.parse("app:1"), false);
+
+        swarm.loseLeader();
+        assertThat(first.synchronize()).isNotEmpty();
+        assertThat(first.has(OLD)).isTrue();
+
+        swarm.electLeader();
+        assertThat(first.synchronize()).isEmpty();
+        assertThat(List.of(first.has(OLD), first.has(NEW), first.has(CONFIG))).containsExactly(false, true, true);
+    }
+
+    @Test
+    void keepsBlobsOfAnUnfinishedPushForTheGracePeriod() throws Exception {
+        push("app:1", OLD);
+        first.synchronize();
+        first.upload(NEW);
+        first.store.blobs().hold("unfinished", List.of(Blob.of(OLD)));
+        catalog.remove(SwarmImageName.parse("app:1"), false);
+
+        first.synchronize();
+        assertThat(List.of(first.has(OLD), first.has(NEW))).containsOnly(true);
+
+        now = now.plus(BlobDirectory.GRACE_PERIOD).plusSeconds(1);
+        first.synchronize();
+        assertThat(directory.resolve("m1")).isEmptyDirectory();
+    }
+
+    @Test
+    void keepsImagesThatServicesAndRevisionsUse() throws Exception {
+        SwarmImageName previous = push("app", OLD);
+        SwarmImageName current = push("app", NEW);
+        uses.add(new ImageUse(previous, "web", false));
+        uses.add(new ImageUse(current, "web", true));
+        swarm.advance(Duration.ofHours(2));
+
+        catalog.removeExpired();
+        assertThat(catalog.prune(true, false)).isEmpty();
+        assertThatThrownBy(() -> catalog.remove(current, true)).hasMessageEndingWith("in use by service web");
+        assertThatThrownBy(() -> catalog.remove(previous, false)).hasMessageContaining("an earlier revision");
+        assertThat(names()).hasSize(2);
+
+        catalog.remove(previous, true);
+        assertThat(names()).containsExactly(current);
+    }
+
+    @Test
+    void untaggedImagesExpireAndTaggedImagesNeedPruneAll() throws Exception {
+        push("app", OLD);
+        SwarmImageName tagged = push("app", NEW);
+        catalog.removeExpired();
+        assertThat(catalog.prune(false, true)).hasSize(1);
+        assertThat(names()).hasSize(2);
+
+        swarm.advance(Duration.ofHours(2));
+        catalog.removeExpired();
+        assertThat(names()).containsExactly(tagged);
+
+        catalog.prune(true, false);
+        assertThat(names()).isEmpty();
+    }
+
+    @Test
+    void removesOnlyTheTagOfAnImageWithSeveralTags() throws Exception {
+        push("app:1", OLD);
+        SwarmImageName latest = push("app", OLD);
+        uses.add(new ImageUse(latest, "web", true));
+
+        catalog.remove(SwarmImageName.parse("app:1"), false);
+
+        assertThat(names()).containsExactly(latest);
+    }
+
+    @Test
+    void indexKeepsItsManifestsUntilItIsRemoved() throws Exception {
+        first.upload(CONFIG);
+        byte[] child = manifest(first.upload(OLD));
+        String digest = Blob.of(child).digest();
+        byte[] index = bytes("{\"schemaVersion\":2,\"manifests\":[" + descriptor(Blob.of(child)) + "]}");
+        assertThatThrownBy(() -> first.store.putManifest("app", "1", Manifest.OCI_INDEX, index))
+                .hasMessageContaining("not stored");
+        first.store.putManifest("app", digest, "", child);
+        first.store.putManifest("app", "1", Manifest.OCI_INDEX, index);
+
+        assertThat(catalog.prune(false, false)).isEmpty();
+        assertThat(names()).extracting(SwarmImageName::tag).containsExactly("1");
+        assertThat(catalog.find("app", digest)).isPresent();
+
+        catalog.remove(SwarmImageName.parse("app:1"), false);
+        assertThat(catalog.find("app", digest)).isEmpty();
+    }
+}
