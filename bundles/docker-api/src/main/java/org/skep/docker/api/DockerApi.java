@@ -15,6 +15,8 @@ import org.skep.api.ErrorKind;
 import org.skep.api.SkepException;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.runtime.ImagePusher;
+import org.skep.api.runtime.SwarmRegistry;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
 import org.skep.docker.api.http.ApiCall;
@@ -37,6 +39,7 @@ import org.skep.docker.api.swarm.RegistryEndpoints;
 import org.skep.docker.api.swarm.SecretAndConfigEndpoints;
 import org.skep.docker.api.swarm.ServiceEndpoints;
 import org.skep.docker.api.swarm.SwarmEndpoints;
+import org.skep.docker.api.swarm.SwarmImageEndpoints;
 import org.skep.docker.api.swarm.SystemEndpoints;
 import org.skep.docker.api.swarm.TaskEndpoints;
 import org.skep.docker.api.swarm.VolumeEndpoints;
@@ -77,6 +80,12 @@ public final class DockerApi implements HttpHandler {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile ContainerNetworks containerNetworks;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile ImagePusher imagePusher;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile SwarmRegistry swarmRegistry;
+
     @Activate
     public DockerApi(
             @Reference Control control,
@@ -107,6 +116,8 @@ public final class DockerApi implements HttpHandler {
         new LogEndpoints(control, disconnectWatcher).register(routes);
         new EventEndpoints(control, swarm, engine, disconnectWatcher).register(routes);
         new RegistryEndpoints(engine).register(routes);
+        new SwarmImageEndpoints(engine, () -> this.imagePusher, () -> this.swarmRegistry, disconnectWatcher)
+                .register(routes);
     }
 
     DockerApi(Control control, Swarm swarm, NodeConfig config, ResponseBudget budget, EngineAccess engineAccess) {

@@ -12,8 +12,10 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,6 +37,8 @@ import org.skep.api.runtime.ResolvedImage;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.RuntimeInfo;
 import org.skep.api.runtime.RuntimeVolumes;
+import org.skep.api.runtime.SwarmImageName;
+import org.skep.api.runtime.SwarmRegistry;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.runtime.docker.client.EngineClient;
@@ -48,8 +52,12 @@ import org.skep.runtime.docker.container.EngineLogDefaults;
 import org.skep.runtime.docker.container.EngineVolumes;
 import org.skep.runtime.docker.container.LogSizeLimiter;
 import org.skep.runtime.docker.container.OwnerLabels;
+import org.skep.runtime.docker.image.ImageCleaner;
 import org.skep.runtime.docker.image.ImagePuller;
+import org.skep.runtime.docker.image.LocalImageTags;
+import org.skep.runtime.docker.image.PulledImages;
 import org.skep.runtime.docker.image.RegistryClient;
+import org.skep.runtime.docker.image.SwarmImageTransfer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +79,7 @@ public final class DockerRuntime implements RuntimeDriver {
     private static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration INFO_TIMEOUT = Duration.ofSeconds(5);
+    private static final long IMAGE_CLEANUP_SECONDS = 60;
     private static final int INSPECT_THREADS = 8;
     private static final int REGISTRY_THREADS = 16;
     private static final int STOP_THREADS = 64;
@@ -80,6 +89,8 @@ public final class DockerRuntime implements RuntimeDriver {
     private final Duration infoTimeout;
     private final Duration registryTimeout;
     private final EngineGateway engine;
+    private final SwarmImageTransfer swarmImages;
+    private final Optional<PulledImages> pulledImages;
     private final ImagePuller images;
     private final ContainerEventMonitor events;
     private final EngineLogDefaults logDefaults;
@@ -90,13 +101,28 @@ public final class DockerRuntime implements RuntimeDriver {
 
     private final ExecutorService stopExecutor = pool(STOP_THREADS);
     private final ExecutorService probeExecutor = pool(1);
+    private final ScheduledExecutorService cleanupExecutor = Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread thread = new Thread(work, "docker-image-cleanup");
+        thread.setDaemon(true);
+        return thread;
+    });
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile SwarmMembership membership;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile SwarmRegistry registry;
+
     @Activate
     public DockerRuntime(@Reference NodeConfig config, @Reference EngineClient client) {
-        this(client, EngineAddress.of(config), Optional.empty(), INFO_TIMEOUT, REGISTRY_TIMEOUT, ApiSocket.of(config));
+        this(
+                client,
+                EngineAddress.of(config),
+                Optional.empty(),
+                INFO_TIMEOUT,
+                REGISTRY_TIMEOUT,
+                ApiSocket.of(config),
+                Optional.of(PulledImages.of(config)));
     }
 
     public DockerRuntime(EngineClient client, EngineAddress address, Optional<SwarmMembership> membership) {
@@ -113,7 +139,7 @@ public final class DockerRuntime implements RuntimeDriver {
             Optional<SwarmMembership> membership,
             Duration infoTimeout,
             Duration registryTimeout) {
-        this(client, address, membership, infoTimeout, registryTimeout, ApiSocket.NONE);
+        this(client, address, membership, infoTimeout, registryTimeout, ApiSocket.NONE, Optional.empty());
     }
 
     private DockerRuntime(
@@ -122,13 +148,16 @@ public final class DockerRuntime implements RuntimeDriver {
             Optional<SwarmMembership> membership,
             Duration infoTimeout,
             Duration registryTimeout,
-            ApiSocket apiSocket) {
+            ApiSocket apiSocket,
+            Optional<PulledImages> pulledImages) {
+        this.pulledImages = pulledImages;
         this.apiSocket = apiSocket;
         this.infoTimeout = infoTimeout;
         this.registryTimeout = registryTimeout;
         this.membership = membership.orElse(null);
         engine = new EngineGateway(client, address);
-        images = new ImagePuller(engine, PULL_IDLE_TIMEOUT);
+        swarmImages = new SwarmImageTransfer(engine, () -> Optional.ofNullable(registry));
+        images = new ImagePuller(engine, PULL_IDLE_TIMEOUT, swarmImages, pulledImages);
         events = new ContainerEventMonitor(engine);
         logDefaults = new EngineLogDefaults(engine, events, probeExecutor);
     }
@@ -144,6 +173,18 @@ public final class DockerRuntime implements RuntimeDriver {
         return pool;
     }
 
+    /** Starts the removal of unused images. The disk of an engine at a TCP address cannot be measured. */
+    @Activate
+    public void start() {
+        if (pulledImages.isPresent() && engine.address().isLocal()) {
+            cleanupExecutor.scheduleWithFixedDelay(
+                    new ImageCleaner(engine, pulledImages.get()),
+                    IMAGE_CLEANUP_SECONDS,
+                    IMAGE_CLEANUP_SECONDS,
+                    TimeUnit.SECONDS);
+        }
+    }
+
     /** Releases all resources. Containers keep running. */
     @Deactivate
     public void close() throws InterruptedException {
@@ -152,6 +193,7 @@ public final class DockerRuntime implements RuntimeDriver {
         registryExecutor.shutdownNow();
         stopExecutor.shutdownNow();
         probeExecutor.shutdownNow();
+        cleanupExecutor.shutdownNow();
         inspectExecutor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         stopExecutor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         probeExecutor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -188,8 +230,19 @@ public final class DockerRuntime implements RuntimeDriver {
         return Optional.of(callWithTimeout(
                 registryExecutor,
                 registryTimeout,
-                () -> new RegistryClient(engine).resolve(image, registryAuth),
+                () -> SwarmImageName.hasHost(image)
+                        ? swarmImages.resolve(image)
+                        : new RegistryClient(engine).resolve(image, registryAuth),
                 DockerRuntime::registryUnavailable));
+    }
+
+    @Override
+    public Set<String> localImages() {
+        return callWithTimeout(
+                inspectExecutor,
+                infoTimeout,
+                () -> LocalImageTags.of(engine.call(client -> engine.raw().get("/images/json", Map.of()))),
+                engine::unavailable);
     }
 
     @Override

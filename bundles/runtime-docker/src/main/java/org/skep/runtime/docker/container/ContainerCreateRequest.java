@@ -25,6 +25,7 @@ import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskMount;
 import org.skep.runtime.docker.client.EngineGateway.Requirement;
+import org.skep.runtime.docker.image.SwarmImageTransfer;
 
 /** Converts a task to the engine's request to create a container. */
 public final class ContainerCreateRequest {
@@ -81,7 +82,7 @@ public final class ContainerCreateRequest {
 
     private CreateContainerCmd command(DockerClient client) {
         ContainerConfig container = task.container();
-        CreateContainerCmd command = client.createContainerCmd(container.image())
+        CreateContainerCmd command = client.createContainerCmd(SwarmImageTransfer.localName(container.image()))
                 .withLabels(labels())
                 .withEnv(container.env())
                 .withTty(container.tty())

@@ -15,6 +15,7 @@ import org.skep.api.runtime.LogDriver;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
+import org.skep.runtime.docker.image.SwarmImageTransfer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,7 +85,7 @@ public final class EngineLogDefaults implements LogSizeLimiter.Defaults {
 
     private LogDriver probe(TaskDescription task) throws InterruptedException {
         ObjectNode body = JsonNodeFactory.instance.objectNode();
-        body.put("Image", task.container().image());
+        body.put("Image", SwarmImageTransfer.localName(task.container().image()));
         body.putArray("Entrypoint").add("none");
         // With the node label, a probe that a crash leaves behind is later removed as an orphan. The empty task label
         // overrides the label of an image that was committed from a task's container.

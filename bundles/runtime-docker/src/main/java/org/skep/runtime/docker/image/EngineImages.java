@@ -19,18 +19,24 @@ import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.ImageBuild;
+import org.skep.api.runtime.ImagePusher;
 import org.skep.api.runtime.NodeImages;
+import org.skep.api.runtime.ResolvedImage;
+import org.skep.api.runtime.SwarmImageName;
+import org.skep.api.runtime.SwarmRegistry;
 import org.skep.runtime.docker.client.EngineClient;
 import org.skep.runtime.docker.client.EngineGateway;
 
-/** Finds, pulls and builds images in this node's engine. */
-@Component(service = NodeImages.class)
-public final class EngineImages implements NodeImages {
+/** Finds, pulls, builds and pushes images in this node's engine. */
+@Component(service = {NodeImages.class, ImagePusher.class})
+public final class EngineImages implements NodeImages, ImagePusher {
 
     private static final Duration PULL_IDLE_TIMEOUT = Duration.ofSeconds(90);
     private static final String DEFAULT_DOCKERFILE = "Dockerfile";
@@ -39,22 +45,34 @@ public final class EngineImages implements NodeImages {
     private static final String EXTERNAL_DOCKERFILE = ".dockerfile.skep";
 
     private final EngineGateway engine;
+    private final SwarmImageTransfer swarmImages;
+    private final Optional<PulledImages> pulled;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile SwarmRegistry registry;
 
     @Activate
     public EngineImages(@Reference NodeConfig config, @Reference EngineClient client) {
-        this(client, EngineAddress.of(config));
+        this(client, EngineAddress.of(config), Optional.of(PulledImages.of(config)));
     }
 
     EngineImages(EngineClient client, EngineAddress address) {
+        this(client, address, Optional.empty());
+    }
+
+    private EngineImages(EngineClient client, EngineAddress address, Optional<PulledImages> pulled) {
+        this.pulled = pulled;
         engine = new EngineGateway(client, address);
+        swarmImages = new SwarmImageTransfer(engine, () -> Optional.ofNullable(registry));
     }
 
     /** Returns the local image's ID, volume paths and size, or empty if the engine does not have the image. */
     @Override
     public Optional<Present> find(String image) throws InterruptedException {
+        String localName = SwarmImageTransfer.localName(image);
         try {
             InspectImageResponse found =
-                    engine.call(client -> client.inspectImageCmd(image).exec());
+                    engine.call(client -> client.inspectImageCmd(localName).exec());
             Map<String, ?> volumes =
                     found.getConfig() == null ? null : found.getConfig().getVolumes();
             return Optional.of(new Present(
@@ -68,7 +86,16 @@ public final class EngineImages implements NodeImages {
 
     @Override
     public void pull(String image, String registryAuth) throws InterruptedException {
-        new ImagePuller(engine, PULL_IDLE_TIMEOUT).pull(image, registryAuth);
+        new ImagePuller(engine, PULL_IDLE_TIMEOUT, swarmImages, Optional.empty()).pull(image, registryAuth);
+    }
+
+    @Override
+    public ResolvedImage push(SwarmImageName image, Consumer<String> output) throws InterruptedException {
+        ResolvedImage stored = swarmImages.push(image, output);
+        // The swarm has a copy now, so the image may be removed from this node once it has lost its tag.
+        String localName = SwarmImageTransfer.localName(stored.reference());
+        find(localName).ifPresent(present -> pulled.ifPresent(images -> images.add(present.id(), localName)));
+        return stored;
     }
 
     @Override

@@ -15,10 +15,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.RuntimeDriver;
+import org.skep.api.runtime.SwarmImageName;
 import org.skep.runtime.docker.client.EngineConnection;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
@@ -45,15 +47,28 @@ public final class ImagePuller {
      */
     private static final Duration REFRESH_BACKOFF = Duration.ofMinutes(1);
 
+    /** The part of a name that the engine omits for images from the default registry. */
+    private static final String DEFAULT_REGISTRY_PREFIX = "^((index\\.)?docker\\.io/)?(library/)?";
+
     private final EngineGateway engine;
     private final Duration idleTimeout;
+    private final SwarmImageTransfer swarmImages;
+    private final Optional<PulledImages> pulled;
     /** The time of the last refresh timeout, by image. */
     private final Map<String, Instant> lastTimeouts = new ConcurrentHashMap<>();
 
     /** @param idleTimeout how long a pull may make no progress before it fails */
     public ImagePuller(EngineGateway engine, Duration idleTimeout) {
+        this(engine, idleTimeout, new SwarmImageTransfer(engine, Optional::empty), Optional.empty());
+    }
+
+    /** @param pulled records the new images; empty if they must never be removed automatically */
+    public ImagePuller(
+            EngineGateway engine, Duration idleTimeout, SwarmImageTransfer swarmImages, Optional<PulledImages> pulled) {
         this.engine = engine;
         this.idleTimeout = idleTimeout;
+        this.swarmImages = swarmImages;
+        this.pulled = pulled;
     }
 
     /** Pulls a tag again if the local image came from a registry. If the pull fails, the local image is used. */
@@ -92,6 +107,9 @@ public final class ImagePuller {
      * was pulled.
      */
     private boolean isFromRegistry(String image) throws InterruptedException {
+        if (SwarmImageName.hasHost(image)) {
+            return findId(image).isPresent();
+        }
         try {
             InspectImageResponse found =
                     engine.call(client -> client.inspectImageCmd(image).exec());
@@ -125,7 +143,7 @@ public final class ImagePuller {
 
     /** Returns the repository name in the engine's short form. */
     private static String repository(String image) {
-        return image.replaceFirst(":[^:/]*$", "").replaceFirst("^((index\\.)?docker\\.io/)?(library/)?", "");
+        return image.replaceFirst(":[^:/]*$", "").replaceFirst(DEFAULT_REGISTRY_PREFIX, "");
     }
 
     /** @param registryAuth the registry credentials; empty to use the Docker credentials of the host */
@@ -135,10 +153,44 @@ public final class ImagePuller {
 
     private void pull(String image, String registryAuth, Duration startTimeout) throws InterruptedException {
         engine.probe();
+        if (SwarmImageName.hasHost(image)) {
+            String localName = swarmImages.pull(image, (source, auth) -> download(image, source, auth, startTimeout));
+            recordPull(localName, Optional.empty());
+            return;
+        }
+        Optional<String> previousId = pulled.isPresent() ? findId(image) : Optional.empty();
+        download(image, image, registryAuth, startTimeout);
+        recordPull(image, previousId);
+    }
+
+    /** Records the image unless the pull changed nothing, in which case a user may have pulled the image. */
+    private void recordPull(String image, Optional<String> previousId) throws InterruptedException {
+        if (pulled.isEmpty()) {
+            return;
+        }
+        Optional<String> id = findId(image);
+        if (id.isPresent() && !id.equals(previousId)) {
+            pulled.get().add(id.get(), RegistryClient.withDefaultTag(image).replaceFirst(DEFAULT_REGISTRY_PREFIX, ""));
+        }
+    }
+
+    /** Returns empty if the engine rejects the name, because the pull reports a better error. */
+    private Optional<String> findId(String image) throws InterruptedException {
+        try {
+            return Optional.of(
+                    engine.call(client -> client.inspectImageCmd(image).exec()).getId());
+        } catch (DockerException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** @param source the reference that the engine pulls; messages use {@code image} */
+    private void download(String image, String source, String registryAuth, Duration startTimeout)
+            throws InterruptedException {
         LOG.info("Pulling {}", image);
         try (PullProgress progress = new PullProgress(startTimeout, idleTimeout)) {
             // Without a tag, the engine would pull all tags.
-            PullImageCmd command = engine.call(client -> client.pullImageCmd(RegistryClient.withDefaultTag(image)));
+            PullImageCmd command = engine.call(client -> client.pullImageCmd(RegistryClient.withDefaultTag(source)));
             if (!registryAuth.isEmpty()) {
                 command.withAuthConfig(decodeAuth(registryAuth));
             }

@@ -1,0 +1,101 @@
+package org.skep.runtime.docker.image;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.skep.api.file.DurableFile;
+import org.skep.api.file.IoReasons;
+import org.skep.api.node.NodeConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records the images that Skep added to the engine, because only these images may be removed automatically. Each image
+ * has a file that lists the names that Skep gave it. The file's modification time is the image's last use.
+ */
+public record PulledImages(Path directory) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PulledImages.class);
+    private static final Pattern ID = Pattern.compile("sha256:[0-9a-f]{64}");
+    private static final String SERVICES_FILE = "services";
+
+    record Entry(String id, Set<String> names, Instant lastUsed) {}
+
+    public static PulledImages of(NodeConfig config) {
+        return new PulledImages(config.stateDir().resolve("pulled-images"));
+    }
+
+    /** A failure is only logged, because it must not prevent a task from starting. */
+    void add(String id, String name) {
+        try {
+            Files.createDirectories(directory);
+            Path file = directory.resolve(id);
+            if (Files.exists(file) && Files.readAllLines(file).contains(name)) {
+                markUsed(id, Instant.now());
+            } else {
+                Files.writeString(file, name + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot record the image {} for automatic removal: {}", name, IoReasons.of(e));
+        }
+    }
+
+    /** Returns the images, least recently used first. */
+    List<Entry> list() throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        List<Entry> entries = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                String id = file.getFileName().toString();
+                if (ID.matcher(id).matches()) {
+                    entries.add(new Entry(
+                            id,
+                            Set.copyOf(Files.readAllLines(file)),
+                            Files.getLastModifiedTime(file).toInstant()));
+                }
+            }
+        }
+        return entries.stream().sorted(Comparator.comparing(Entry::lastUsed)).toList();
+    }
+
+    void markUsed(String id, Instant time) throws IOException {
+        Files.setLastModifiedTime(directory.resolve(id), FileTime.from(time));
+    }
+
+    void remove(String id) throws IOException {
+        Files.deleteIfExists(directory.resolve(id));
+    }
+
+    /** Returns the IDs of the current and the previous image, by service ID. */
+    Map<String, List<String>> readServices() throws IOException {
+        Path file = directory.resolve(SERVICES_FILE);
+        Map<String, List<String>> images = new HashMap<>();
+        for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+            List<String> words = List.of(line.split(" "));
+            images.put(words.get(0), words.subList(1, words.size()));
+        }
+        return images;
+    }
+
+    void writeServices(Map<String, List<String>> images) throws IOException {
+        String lines = images.entrySet().stream()
+                .map(service -> service.getKey() + " " + String.join(" ", service.getValue()) + "\n")
+                .collect(Collectors.joining());
+        DurableFile.write(directory.resolve(SERVICES_FILE), lines.getBytes(StandardCharsets.UTF_8));
+    }
+}

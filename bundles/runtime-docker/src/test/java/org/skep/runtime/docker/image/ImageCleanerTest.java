@@ -1,0 +1,143 @@
+package org.skep.runtime.docker.image;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.node.EngineAddress;
+import org.skep.runtime.docker.client.EngineClient;
+import org.skep.runtime.docker.client.EngineGateway;
+
+/** Tests against a stub engine, on whose disk each removed image frees 3 %. */
+class ImageCleanerTest {
+
+    private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
+
+    @TempDir
+    Path directory;
+
+    private final List<String> removed = new CopyOnWriteArrayList<>();
+    private final Map<String, String> tags = new ConcurrentHashMap<>();
+    private volatile String containers = "[]";
+    private int usedPercent = 99;
+    private HttpServer server;
+    private EngineClient client;
+    private PulledImages pulled;
+    private ImageCleaner cleaner;
+
+    @BeforeEach
+    void startEngine() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/_ping", exchange -> {
+            exchange.getResponseHeaders().add("Api-Version", "1.45");
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        server.createContext("/", exchange -> {
+            String response = respond(
+                    exchange.getRequestMethod(), exchange.getRequestURI().getPath());
+            byte[] body = response.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        server.start();
+        EngineAddress address =
+                EngineAddress.of("tcp://127.0.0.1:" + server.getAddress().getPort());
+        client = new EngineClient(address);
+        pulled = new PulledImages(directory);
+        cleaner = new ImageCleaner(
+                new EngineGateway(client, address), pulled, () -> NOW, root -> usedPercent - 3 * removed.size());
+    }
+
+    @AfterEach
+    void stopEngine() {
+        client.deactivate();
+        server.stop(0);
+    }
+
+    private String respond(String method, String path) {
+        if (!path.contains("/images/")) {
+            return path.endsWith("/containers/json") ? containers : "{}";
+        }
+        String digit = path.substring(path.indexOf("sha256:") + "sha256:".length()).substring(0, 1);
+        if (method.equals("DELETE")) {
+            removed.add(digit);
+            return "[]";
+        }
+        return "{\"RepoTags\":[\"" + tags.getOrDefault(digit, "app:" + digit) + "\"]}";
+    }
+
+    private static String id(String digit) {
+        return "sha256:" + digit.repeat(64);
+    }
+
+    private void pull(String digit, int minutesAgo) throws IOException {
+        pulled.add(id(digit), "app:" + digit);
+        pulled.markUsed(id(digit), NOW.minus(Duration.ofMinutes(minutesAgo)));
+    }
+
+    private void runOnly(String digit) {
+        containers = "[{\"ImageID\":\"%s\",\"Labels\":{\"com.docker.swarm.service.id\":\"s1\"}}]".formatted(id(digit));
+    }
+
+    @Test
+    void removesLeastRecentlyUsedImagesFromTheHighToTheLowMark() throws Exception {
+        pull("1", 10);
+        pull("2", 30);
+        pull("3", 20);
+        usedPercent = 84;
+        cleaner.clean();
+        assertThat(removed).isEmpty();
+
+        usedPercent = 85;
+        cleaner.clean();
+
+        assertThat(removed).containsExactly("2", "3");
+        assertThat(pulled.list()).extracting(PulledImages.Entry::id).containsExactly(id("1"));
+    }
+
+    @Test
+    void keepsTheCurrentAndThePreviousImageOfAService() throws Exception {
+        usedPercent = 50;
+        pull("1", 60);
+        for (String digit : List.of("1", "2", "3")) {
+            runOnly(digit);
+            cleaner.clean();
+        }
+        for (String digit : List.of("1", "2", "3")) {
+            pull(digit, 60);
+        }
+        usedPercent = 99;
+
+        cleaner.clean();
+
+        assertThat(removed).containsExactly("1");
+    }
+
+    @Test
+    void keepsNewImagesAndImagesThatAUserTagged() throws Exception {
+        pull("1", 1);
+        pull("2", 60);
+        pull("3", 60);
+        tags.put("2", "mine:latest");
+
+        cleaner.clean();
+
+        assertThat(removed).containsExactly("3");
+    }
+}
