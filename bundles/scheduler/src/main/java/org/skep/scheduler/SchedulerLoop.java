@@ -240,7 +240,7 @@ final class SchedulerLoop implements Reconciler {
             TaskRequirements requirements = group.requirements(view);
             volumes.place(group, requirements, index, failures, decisions)
                     .forEach(task -> pendingTasks.remove(task.getId()));
-            NodeSelector selector = placer.selector(group.groupKey(), requirements);
+            NodeSelector selector = placer.selector(group.groupKey(), requirements, group.first(), view);
             for (Task task = group.first(); task != null; task = group.first()) {
                 NodeInfo node = selector.next();
                 if (node == null) {

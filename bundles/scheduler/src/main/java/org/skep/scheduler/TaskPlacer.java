@@ -3,6 +3,8 @@ package org.skep.scheduler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.skep.protocol.Task;
 import org.skep.scheduler.filter.FilterRejections;
 import org.skep.scheduler.filter.NodeFilter;
 import org.skep.scheduler.filter.TaskRequirements;
@@ -10,6 +12,7 @@ import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.NodeInfo;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.strategy.BestNodeSelector;
+import org.skep.scheduler.strategy.ImageAffinity;
 import org.skep.scheduler.strategy.NodeIterator;
 import org.skep.scheduler.strategy.NodeScorer;
 import org.skep.scheduler.strategy.NodeSelector;
@@ -17,6 +20,7 @@ import org.skep.scheduler.strategy.SpreadTree;
 import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyException;
 import org.skep.scheduler.strategy.StrategyRegistry;
+import org.skep.store.View;
 
 /** Creates the node selector for a task group, and explains why no node is suitable. */
 final class TaskPlacer {
@@ -31,8 +35,11 @@ final class TaskPlacer {
         this.failures = failures;
     }
 
-    /** @throws StrategyException if the strategy is not installed or fails */
-    NodeSelector selector(TaskGroup group, TaskRequirements requirements) {
+    /**
+     * @param first the group's first pending task; null if the group has none
+     * @throws StrategyException if the strategy is not installed or fails
+     */
+    NodeSelector selector(TaskGroup group, TaskRequirements requirements, Task first, View view) {
         if (group.isPinned()) {
             return () -> index.get(group.nodeId())
                     .filter(node -> canTake(node, requirements))
@@ -41,7 +48,15 @@ final class TaskPlacer {
         StrategyAdapter strategy = strategies
                 .find(requirements.strategy())
                 .orElseThrow(() -> StrategyException.missing(requirements.strategy()));
-        NodeScorer scorer = new NodeScorer(strategy, requirements.serviceId(), faultyNodes(requirements));
+        Map<NodeInfo, Integer> avoided = faultyNodes(requirements);
+        Set<String> failedPulls = failures.nodesWithFailedPull(requirements.key());
+        if (!failedPulls.isEmpty() && first != null) {
+            // A node without the image counts as having had one more failure.
+            new ImageAffinity(view, index)
+                    .nodesWithoutImage(first, failedPulls)
+                    .forEach(node -> avoided.merge(node, 1, Integer::sum));
+        }
+        NodeScorer scorer = new NodeScorer(strategy, requirements.serviceId(), avoided);
         return requirements.spreadLabels().isEmpty()
                 ? new BestNodeSelector(
                         requirements, scorer, new NodeIterator(index.pool(requirements, strategy), scorer))

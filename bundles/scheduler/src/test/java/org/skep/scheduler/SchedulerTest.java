@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.Node;
+import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeSpec.Availability;
 import org.skep.protocol.NodeStatus;
@@ -102,6 +103,33 @@ class SchedulerTest extends SchedulerFixture {
 
         loops.advance(Duration.ofMinutes(6));
         assertThat(find(task("web", task -> task)).getNodeId()).isEqualTo("n1");
+    }
+
+    @Test
+    void prefersNodesWithImageThatCannotBePulled() {
+        node("n1");
+        node("n2");
+        node("n3", node -> node.setDescription(NodeDescription.newBuilder().addLocalImages("app:latest")));
+        UnaryOperator<Task.Builder> app = task -> {
+            task.getSpecBuilder().getContainerBuilder().setImage("app");
+            return task;
+        };
+        String first = task("web", app);
+        assertThat(find(first).getNodeId()).isEqualTo("n1");
+
+        store.write(tx -> tx.update(find(first).toBuilder()
+                .setDesiredState(TaskState.SHUTDOWN)
+                .setStatus(TaskStatus.newBuilder()
+                        .setState(TaskState.REJECTED)
+                        .setErr("no such image: app: pull access denied")
+                        .setAppliedAt(Times.timestamp(loops.now())))
+                .build()));
+        loops.settle();
+
+        assertThat(find(task("web", app)).getNodeId()).isEqualTo("n3");
+        assertThat(find(task("web", app)).getNodeId()).isEqualTo("n3");
+        loops.advance(Duration.ofMinutes(6));
+        assertThat(find(task("web", app)).getNodeId()).isEqualTo("n1");
     }
 
     @Test

@@ -57,6 +57,7 @@ public final class NodeDescriber {
     private final HostNetworkingDescriber networking = new HostNetworkingDescriber();
     private Optional<RuntimeInfo> lastInfo = Optional.empty();
     private List<String> engineVolumeDrivers = List.of();
+    private List<String> localImages = List.of();
     private boolean runtimeUnavailable;
 
     /**
@@ -104,6 +105,7 @@ public final class NodeDescriber {
         runtime.flatMap(this::queryRuntime).ifPresent(info -> lastInfo = Optional.of(info));
         if (!runtimeUnavailable) {
             runtime.ifPresent(this::queryVolumeDrivers);
+            runtime.ifPresent(this::queryLocalImages);
         }
         RuntimeInfo info = lastKnown();
         EngineDescription.Builder engine =
@@ -138,6 +140,7 @@ public final class NodeDescriber {
                 .setFeatureLevel(FeatureLevel.KNOWN)
                 .setNextVersion(upgradeStatus.get())
                 .setBootId(bootId)
+                .addAllLocalImages(localImages)
                 .setHeapBytes(Runtime.getRuntime().maxMemory())
                 .build();
     }
@@ -206,6 +209,14 @@ public final class NodeDescriber {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | LinkageError e) {
             LOG.debug("cannot list the engine's volume drivers", e);
+        }
+    }
+
+    private void queryLocalImages(NodeRuntime runtime) {
+        try {
+            localImages = runtime.driver().localImages().stream().sorted().toList();
+        } catch (RuntimeException | LinkageError e) {
+            LOG.debug("cannot list the engine's images", e);
         }
     }
 

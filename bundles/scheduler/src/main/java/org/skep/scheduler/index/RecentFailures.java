@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Set;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
@@ -24,6 +25,9 @@ public final class RecentFailures {
     private final Map<SpecKey, Map<String, Integer>> counts = new HashMap<>();
     private final PriorityQueue<Failure> oldestFirst = new PriorityQueue<>(Comparator.comparing(Failure::time));
 
+    /** The time of the last failed pull, by spec and node ID. */
+    private final Map<SpecKey, Map<String, Instant>> failedPulls = new HashMap<>();
+
     private record Failure(SpecKey key, String nodeId, Instant time) {}
 
     public static RecentFailures of(View view, Instant now) {
@@ -37,9 +41,14 @@ public final class RecentFailures {
     public void recordIfFailed(Task before, Task after) {
         if (countsAgainstNode(after) && (before == null || !countsAgainstNode(before))) {
             SpecKey key = SpecKey.of(after);
-            oldestFirst.add(new Failure(
-                    key, after.getNodeId(), Times.instant(after.getStatus().getAppliedAt())));
+            Instant time = Times.instant(after.getStatus().getAppliedAt());
+            oldestFirst.add(new Failure(key, after.getNodeId(), time));
             counts.computeIfAbsent(key, k -> new HashMap<>()).merge(after.getNodeId(), 1, Integer::sum);
+            if (isPullFailure(after)) {
+                failedPulls
+                        .computeIfAbsent(key, k -> new HashMap<>())
+                        .merge(after.getNodeId(), time, (one, other) -> one.isAfter(other) ? one : other);
+            }
         }
     }
 
@@ -55,6 +64,17 @@ public final class RecentFailures {
         return hasSlot && failed && !task.getStatus().getDisrupted() && !ConstraintRejection.test(task);
     }
 
+    /** Returns whether a node rejected the task because of its image. Nodes report only the text of an error. */
+    private static boolean isPullFailure(Task task) {
+        String error = task.getStatus().getErr();
+        return error.startsWith("no such image: ") || error.contains(" is not on this node and cannot be pulled");
+    }
+
+    /** Returns the IDs of the nodes that recently failed to pull the image of this spec. */
+    public Set<String> nodesWithFailedPull(SpecKey key) {
+        return Set.copyOf(failedPulls.getOrDefault(key, Map.of()).keySet());
+    }
+
     /** Discards the failures that are older than the window. */
     public void expire(Instant now) {
         Instant cutoff = now.minus(FAILURE_WINDOW);
@@ -62,6 +82,10 @@ public final class RecentFailures {
             Failure old = oldestFirst.poll();
             counts.computeIfPresent(old.key(), (key, nodes) -> {
                 nodes.computeIfPresent(old.nodeId(), (node, count) -> count == 1 ? null : count - 1);
+                return nodes.isEmpty() ? null : nodes;
+            });
+            failedPulls.computeIfPresent(old.key(), (key, nodes) -> {
+                nodes.remove(old.nodeId(), old.time());
                 return nodes.isEmpty() ? null : nodes;
             });
         }
