@@ -2,7 +2,6 @@ package org.skep.compose;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
@@ -57,17 +56,21 @@ public final class ArchivedFiles implements Sources {
 
     /** @throws IOException if the archive is unreadable or exceeds the total size limit */
     public static ArchivedFiles read(BufferedInputStream in) throws IOException {
-        in.mark(HEADER_SIZE);
-        byte[] header = in.readNBytes(HEADER_SIZE);
-        in.reset();
         ArchivedFiles archive = new ArchivedFiles();
-        archive.readAll(isCompressed(header) ? new GZIPInputStream(in) : in);
+        archive.readAll(open(in));
         return archive;
     }
 
-    private void readAll(InputStream in) throws IOException {
+    static TarArchiveInputStream open(BufferedInputStream in) throws IOException {
+        in.mark(HEADER_SIZE);
+        byte[] header = in.readNBytes(HEADER_SIZE);
+        in.reset();
+        return new TarArchiveInputStream(
+                isCompressed(header) ? new GZIPInputStream(in) : in, StandardCharsets.UTF_8.name());
+    }
+
+    private void readAll(TarArchiveInputStream tar) throws IOException {
         int remainingBytes = MAX_TOTAL_SIZE;
-        TarArchiveInputStream tar = new TarArchiveInputStream(in, StandardCharsets.UTF_8.name());
         for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
             String path = Path.of(entry.getName()).normalize().toString();
             if (!entry.isFile()) {

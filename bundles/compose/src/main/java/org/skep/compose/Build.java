@@ -2,6 +2,7 @@ package org.skep.compose;
 
 import java.util.List;
 import java.util.Map;
+import org.skep.compose.mapping.BuildKeys;
 
 /**
  * The {@code build} section of a service. Strings are empty if the key is not set.
@@ -24,4 +25,10 @@ public record Build(
         String network,
         long shmSize,
         boolean noCache,
-        boolean pull) {}
+        boolean pull) {
+
+    /** Whether the context is a URL instead of a directory. */
+    public boolean remote() {
+        return BuildKeys.isRemote(context);
+    }
+}

@@ -24,11 +24,13 @@ import org.skep.api.node.SwarmBundles;
 import org.skep.control.Control;
 import org.skep.control.access.Permission;
 import org.skep.control.plugin.ServiceOptions;
+import org.skep.images.SwarmImages;
 import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.commands.completion.StrategyNames;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSwarm;
+import org.skep.shell.commands.testing.FakeSwarmImages;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import picocli.CommandLine;
@@ -44,6 +46,7 @@ class CommandTableTest {
     private static final String TABLE = """
             ADMIN     backup-target create
             ADMIN     backup-target rm, backup-target remove
+            ADMIN     image credentials
             ADMIN     node create
             ADMIN     node demote
             ADMIN     node drain
@@ -86,6 +89,9 @@ class CommandTableTest {
             OPERATOR  config rm, config remove
             OPERATOR  config rollback
             OPERATOR  config update
+            OPERATOR  image load
+            OPERATOR  image prune
+            OPERATOR  image rm, image remove
             OPERATOR  login
             OPERATOR  logout
             OPERATOR  network connect
@@ -128,6 +134,7 @@ class CommandTableTest {
             VIEWER    config ls, config list
             VIEWER    context
             VIEWER    events
+            VIEWER    image ls, image list
             VIEWER    info
             VIEWER    network check
             VIEWER    network inspect
@@ -305,6 +312,9 @@ class CommandTableTest {
         if (type == ServiceOptions.class) {
             ServiceOptions none = List::of;
             return none;
+        }
+        if (type == SwarmImages.class) {
+            return new FakeSwarmImages();
         }
         if (type == List.class) {
             return List.of();

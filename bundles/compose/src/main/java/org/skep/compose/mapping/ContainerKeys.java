@@ -37,7 +37,7 @@ final class ContainerKeys {
                     "build",
                     BuildKeys.PARSER,
                     ComposeServiceDraft::build,
-                    "How `compose build` builds the image. A stack pulls the image from a registry instead."),
+                    "How `compose build` and `stack deploy --build` build the image."),
             commandKey(
                     "command",
                     (service, words) -> service.container().addAllArgs(words),

@@ -40,6 +40,13 @@ public record DigestResolver(Images images, Session session) {
                         .build();
     }
 
+    /** Returns a spec that has only the image and its platforms. */
+    public static ServiceSpec specOf(ResolvedImage image) {
+        ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+        setImageAndPlatforms(spec, image);
+        return spec.build();
+    }
+
     private Optional<ResolvedImage> resolve(ContainerSpec container) {
         String image = container.getImage();
         try {

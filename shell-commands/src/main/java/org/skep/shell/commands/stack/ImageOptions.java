@@ -119,7 +119,7 @@ public final class ImageOptions {
     }
 
     /** Copies the pinned image and its platforms. A platform that the Compose file sets takes precedence. */
-    private static ServiceSpec withPinnedImage(ServiceSpec pinned, ServiceSpec service) {
+    static ServiceSpec withPinnedImage(ServiceSpec pinned, ServiceSpec service) {
         ServiceSpec.Builder builder = service.toBuilder();
         builder.getTaskBuilder().getContainerBuilder().setImage(image(pinned));
         List<Platform> platforms = pinned.getTask().getPlacement().getPlatformsList();

@@ -33,12 +33,12 @@ record ProjectFiles(String directory, Optional<byte[]> stdinComposeFile, Sources
     }
 
     /** Reads standard input, which holds a Compose file or an archive of the whole project. */
-    static ProjectFiles ofStdin(Session session) {
+    static ProjectFiles ofStdin(Session session, ArchiveReader archiveReader) {
         BufferedInputStream in = new BufferedInputStream(session.in());
         try {
             // Check whether the input starts with a tar or gzip header.
             if (ArchivedFiles.isNext(in)) {
-                return new ProjectFiles("", Optional.empty(), ArchivedFiles.read(in));
+                return new ProjectFiles("", Optional.empty(), archiveReader.read(in));
             }
             byte[] file = in.readNBytes(MAX_STDIN_SIZE + 1);
             if (file.length == 0) {

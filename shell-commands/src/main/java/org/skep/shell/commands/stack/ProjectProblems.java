@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
+import org.skep.api.runtime.SwarmImageName;
 import org.skep.compose.Problem;
 import org.skep.compose.Project;
 
@@ -25,14 +26,14 @@ public final class ProjectProblems {
         return errors.isEmpty() ? Optional.empty() : Optional.of(new Outcome.Several(List.of(), errors));
     }
 
-    /** Warns about each service with a {@code build} section, because a stack does not build images. */
+    /** Warns about each service with a {@code build} section whose image the swarm does not store. */
     static void warnAboutBuilds(Project project, Session session) {
         project.services().forEach((name, service) -> {
-            if (service.build().isPresent()) {
+            String image = service.spec().getTask().getContainer().getImage();
+            if (service.build().isPresent() && !SwarmImageName.hasHost(image)) {
                 session.err()
                         .println("warning: services." + name
-                                + ": a stack does not build images, so the nodes need the image "
-                                + service.spec().getTask().getContainer().getImage());
+                                + ": without --build, the nodes need the image " + image);
             }
         });
         session.err().flush();

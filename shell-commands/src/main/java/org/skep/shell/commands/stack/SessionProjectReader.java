@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
+import org.skep.compose.ArchivedFiles;
 import org.skep.compose.ComposeReader;
 import org.skep.compose.Dialect;
 import org.skep.compose.ProjectRequest;
@@ -38,8 +39,18 @@ public record SessionProjectReader(
      */
     public <T> T read(
             Session session, String name, String directory, BiFunction<ComposeReader, ProjectRequest, T> action) {
+        return read(session, name, directory, ArchivedFiles::read, action);
+    }
+
+    <T> T read(
+            Session session,
+            String name,
+            String directory,
+            ArchiveReader archiveReader,
+            BiFunction<ComposeReader, ProjectRequest, T> action) {
         boolean fromStdin = directory.equals(STDIN) || files.contains(STDIN);
-        ProjectFiles source = fromStdin ? ProjectFiles.ofStdin(session) : ProjectFiles.of(session, directory);
+        ProjectFiles source =
+                fromStdin ? ProjectFiles.ofStdin(session, archiveReader) : ProjectFiles.of(session, directory);
         if (!fromStdin && !Permission.HOST_FILES.isGrantedTo(session.role())) {
             throw SkepException.user(
                     "FILE_FORBIDDEN", "reading files on this host requires the admin role", forbiddenHint);

@@ -1,16 +1,23 @@
 package org.skep.shell.commands.stack;
 
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.runtime.ImagePusher;
+import org.skep.api.runtime.NodeImages;
+import org.skep.compose.ArchivedFiles;
+import org.skep.compose.ExtractedProject;
 import org.skep.compose.Project;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
@@ -33,6 +40,9 @@ import picocli.CommandLine.Parameters;
 @Needs(Permission.MANAGE_SERVICES)
 @Command(name = "deploy", description = "Deploy a new stack or update an existing stack")
 public final class StackDeploy implements ShellCommand {
+
+    /** A file system in memory, so that the secrets in a project archive are not written to disk. */
+    private static final Path BUILD_DIRECTORY = Path.of("/dev/shm");
 
     @Parameters(
             index = "0",
@@ -58,6 +68,9 @@ public final class StackDeploy implements ShellCommand {
     @Mixin
     private WaitOptions waitOptions = new WaitOptions();
 
+    @Option(names = "--build", description = "Build the images of the services, and store the images in the swarm")
+    private boolean build;
+
     @Option(names = "--prune", description = "Remove objects that are no longer in the Compose files, except volumes")
     private boolean prune;
 
@@ -66,31 +79,55 @@ public final class StackDeploy implements ShellCommand {
 
     private final Control control;
     private final ServiceOptions serviceOptions;
+    private final List<NodeImages> engines;
+    private final List<ImagePusher> pushers;
     private final InstantSource clock;
 
     @Activate
-    public StackDeploy(@Reference Control control, @Reference ServiceOptions serviceOptions) {
-        this(control, serviceOptions, InstantSource.system());
+    public StackDeploy(
+            @Reference Control control,
+            @Reference ServiceOptions serviceOptions,
+            @Reference(policyOption = ReferencePolicyOption.GREEDY) List<NodeImages> engines,
+            @Reference(policyOption = ReferencePolicyOption.GREEDY) List<ImagePusher> pushers) {
+        this(control, serviceOptions, engines, pushers, InstantSource.system());
     }
 
-    StackDeploy(Control control, ServiceOptions serviceOptions, InstantSource clock) {
+    StackDeploy(
+            Control control,
+            ServiceOptions serviceOptions,
+            List<NodeImages> engines,
+            List<ImagePusher> pushers,
+            InstantSource clock) {
         this.control = control;
         this.serviceOptions = serviceOptions;
+        this.engines = engines;
+        this.pushers = pushers;
         this.clock = clock;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        Project loadedProject = fileOptions.read(session, stack, directory, serviceOptions.all());
-        Optional<Outcome> failure = ProjectProblems.report(loadedProject.problems(), session)
-                .or(() -> ExternalResourceCheck.check(loadedProject, control));
-        if (failure.isPresent()) {
-            return failure.get();
+        if (build && dryRun) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT", "--build cannot be combined with --dry-run", "a build stores images");
         }
-        ProjectProblems.warnAboutBuilds(loadedProject, session);
+        Project project;
+        try (ExtractedProject archive = new ExtractedProject(BUILD_DIRECTORY)) {
+            ArchiveReader archiveReader = build ? archive::extract : ArchivedFiles::read;
+            Project loadedProject = fileOptions.read(session, stack, directory, serviceOptions.all(), archiveReader);
+            Optional<Outcome> failure = ProjectProblems.report(loadedProject.problems(), session)
+                    .or(() -> ExternalResourceCheck.check(loadedProject, control));
+            if (failure.isPresent()) {
+                return failure.get();
+            }
+            project = build
+                    ? buildImages(loadedProject, archive, session)
+                    : StackImageBuilder.keepBuiltImages(loadedProject, control);
+        }
+        ProjectProblems.warnAboutBuilds(project, session);
 
-        StackSpec spec = StackSpecs.of(
-                loadedProject, imageOptions.resolveImages(StackSpecs.services(loadedProject), control, session));
+        StackSpec spec =
+                StackSpecs.of(project, imageOptions.resolveImages(StackSpecs.services(project), control, session));
         if (dryRun) {
             // rehearse() is a dry run of the deploy.
             return StackChanges.diffOutcome(control.stacks().rehearse(stack, spec, prune));
@@ -98,5 +135,16 @@ public final class StackDeploy implements ShellCommand {
         List<StackChange> changes = control.stacks().deploy(stack, spec, prune, Requesters.of(session));
         return StackChanges.printAndWait(
                 stack, changes, waitOptions, session, new StackConvergence(control, clock, session));
+    }
+
+    private Project buildImages(Project project, ExtractedProject archive, Session session)
+            throws InterruptedException {
+        if (engines.isEmpty() || pushers.isEmpty()) {
+            throw SkepException.state("NO_ENGINE", "cannot build images: this host has no Docker Engine", "");
+        }
+        // Fail before the build if this node is not a manager, or the swarm has no leader.
+        control.clusters().get();
+        return new StackImageBuilder(engines.get(0), pushers.get(0), control.hostAccess(), archive, session)
+                .buildAll(project);
     }
 }

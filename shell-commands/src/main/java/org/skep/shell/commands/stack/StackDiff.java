@@ -70,8 +70,9 @@ public final class StackDiff implements ShellCommand {
         if (failure.isPresent()) {
             return failure.get();
         }
-        StackSpec spec = StackSpecs.of(
-                loadedProject, imageOptions.resolveImages(StackSpecs.services(loadedProject), control, session));
+        Project project = StackImageBuilder.keepBuiltImages(loadedProject, control);
+        StackSpec spec =
+                StackSpecs.of(project, imageOptions.resolveImages(StackSpecs.services(project), control, session));
         // rehearse() is a dry run of the deploy.
         return StackChanges.diffOutcome(control.stacks().rehearse(stack, spec, prune));
     }

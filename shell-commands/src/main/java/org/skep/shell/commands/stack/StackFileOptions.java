@@ -3,6 +3,7 @@ package org.skep.shell.commands.stack;
 import java.util.List;
 import org.skep.api.command.Session;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.compose.ArchivedFiles;
 import org.skep.compose.ComposeReader.Joined;
 import org.skep.compose.Dialect;
 import org.skep.compose.Project;
@@ -35,8 +36,18 @@ public final class StackFileOptions {
      * @param directory the project directory, or {@code -} for standard input
      */
     Project read(Session session, String name, String directory, List<ServiceOption> options) {
+        return read(session, name, directory, options, ArchivedFiles::read);
+    }
+
+    Project read(
+            Session session, String name, String directory, List<ServiceOption> options, ArchiveReader archiveReader) {
         return projectReader(name)
-                .read(session, name, directory, (reader, request) -> reader.read(request.withServiceOptions(options)));
+                .read(
+                        session,
+                        name,
+                        directory,
+                        archiveReader,
+                        (reader, request) -> reader.read(request.withServiceOptions(options)));
     }
 
     /**

@@ -50,7 +50,7 @@ class StackCommandsTest {
     }
 
     private StackDeploy deploy() {
-        return new StackDeploy(control, List::of, CLOCK);
+        return new StackDeploy(control, List::of, List.of(), List.of(), CLOCK);
     }
 
     private static StackChange change(Action action, String noun, String name) {
@@ -154,7 +154,7 @@ class StackCommandsTest {
         printed(deploy(), "-d", "--resolve-image", "never", "shop");
 
         assertThat(session.stderr())
-                .contains("services.db: a stack does not build images, so the nodes need the image shop-db")
+                .contains("services.db: without --build, the nodes need the image shop-db")
                 .contains("services.web.cgroup_parent: this key has no effect");
     }
 

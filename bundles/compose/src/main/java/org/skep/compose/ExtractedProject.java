@@ -1,0 +1,166 @@
+package org.skep.compose;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.skep.api.SkepException;
+import org.skep.api.file.DirectoryTree;
+import org.skep.api.file.IoReasons;
+import org.skep.protocol.value.ValueException;
+
+/**
+ * A project archive that is extracted to a temporary directory, so that images can be built from it. As in
+ * {@link ArchivedFiles}, the project's paths are relative. Closing the project deletes the directory.
+ */
+public final class ExtractedProject implements Sources, AutoCloseable {
+
+    private static final int MAX_ENTRIES = 500_000;
+    private static final int OWNER_READ = 0400;
+    private static final int OWNER_ALL = 0700;
+    private static final int PERMISSION_BITS = 0777;
+    private static final long PAGE_BYTES = 4096;
+
+    private final Path parent;
+    private Optional<Path> root = Optional.empty();
+
+    /** @param parent a directory in memory, because a project can contain secrets; half its free space may be used */
+    public ExtractedProject(Path parent) {
+        this.parent = parent;
+    }
+
+    public boolean isExtracted() {
+        return root.isPresent();
+    }
+
+    /** Extracts a tar archive that may be compressed with gzip, and returns this object. */
+    public Sources extract(BufferedInputStream in) throws IOException {
+        Path directory = Files.createTempDirectory(parent, "skep-build-").toRealPath();
+        root = Optional.of(directory);
+        long maxBytes = Files.getFileStore(directory).getUsableSpace() / 2;
+        long bytes = 0;
+        int entries = 0;
+        Map<Path, String> symbolicLinks = new LinkedHashMap<>();
+        TarArchiveInputStream tar = ArchivedFiles.open(in);
+        try {
+            for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+                entries++;
+                bytes += Math.min(maxBytes, entry.getRealSize()) + PAGE_BYTES;
+                if (bytes > maxBytes || entries > MAX_ENTRIES) {
+                    throw new IOException("the project does not fit in half of the free space of " + parent
+                            + ": leave out the files that the build does not need, such as .git");
+                }
+                Path target = inside(directory, entry.getName());
+                if (entry.isSymbolicLink()) {
+                    symbolicLinks.put(target, entry.getLinkName());
+                } else {
+                    write(directory, target, entry, tar);
+                }
+            }
+            // Symbolic links are created last, so that no file is written through a link.
+            for (Map.Entry<Path, String> link : symbolicLinks.entrySet()) {
+                createLink(directory, link.getKey(), link.getValue(), symbolicLinks.keySet());
+            }
+        } catch (InvalidPathException e) {
+            throw new IOException("the archive contains an invalid path", e);
+        }
+        return this;
+    }
+
+    private static Path inside(Path directory, String name) throws IOException {
+        Path path = directory.resolve(name).normalize();
+        if (!path.startsWith(directory)) {
+            throw outside(name);
+        }
+        return path;
+    }
+
+    private static IOException outside(String name) {
+        return new FileSystemException(name, null, "the path " + ValueException.shown(name) + " leaves the project");
+    }
+
+    private static void write(Path directory, Path target, TarArchiveEntry entry, InputStream content)
+            throws IOException {
+        if (target.equals(directory)) {
+            return; // The root stays private.
+        }
+        Files.createDirectories(target.getParent());
+        if (entry.isDirectory()) {
+            Files.createDirectories(target);
+            Files.setAttribute(target, "unix:mode", entry.getMode() & PERMISSION_BITS | OWNER_ALL);
+        } else if (entry.isLink()) {
+            Files.createLink(target, inside(directory, entry.getLinkName()));
+        } else if (entry.isFile() && !entry.isFIFO() && !entry.isCharacterDevice() && !entry.isBlockDevice()) {
+            Files.copy(content, target, StandardCopyOption.REPLACE_EXISTING);
+            Files.setAttribute(target, "unix:mode", entry.getMode() & PERMISSION_BITS | OWNER_READ);
+            Files.setLastModifiedTime(target, entry.getLastModifiedTime());
+        }
+    }
+
+    private static void createLink(Path directory, Path link, String target, Set<Path> allLinks) throws IOException {
+        for (Path path = link; !path.equals(directory); path = path.getParent()) {
+            if (allLinks.contains(path.getParent())) {
+                throw outside(directory.relativize(link).toString());
+            }
+        }
+        Files.createDirectories(link.getParent());
+        Files.createSymbolicLink(link, Path.of(target));
+    }
+
+    /**
+     * Returns the location of a path of the project on this host. The path need not exist.
+     *
+     * @throws IOException if the path, or a symbolic link in it, leads out of the project
+     */
+    public Path locate(String path) throws IOException {
+        Path directory = root.orElseThrow();
+        Path file = inside(directory, path);
+        if (Files.exists(file) && !file.toRealPath().startsWith(directory)) {
+            throw outside(path);
+        }
+        return file;
+    }
+
+    @Override
+    public byte[] read(String path, int maxBytes) throws IOException {
+        if (!exists(path)) {
+            throw new NoSuchFileException(path);
+        }
+        try (InputStream in = Files.newInputStream(locate(path))) {
+            return in.readNBytes(maxBytes);
+        }
+    }
+
+    @Override
+    public boolean exists(String path) {
+        try {
+            return Files.isRegularFile(locate(path));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        if (root.isEmpty()) {
+            return;
+        }
+        try {
+            DirectoryTree.delete(root.get());
+        } catch (IOException e) {
+            throw SkepException.resource(
+                    "FILE_NOT_REMOVED", "cannot remove " + root.get() + ": " + IoReasons.of(e), "", e);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package org.skep.shell.commands.image;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.command.Column;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.ListOptions;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.api.runtime.SwarmImageName;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
+import org.skep.images.SwarmImages;
+import org.skep.images.SwarmImages.StoredImage;
+import org.skep.protocol.value.ByteSize;
+import org.skep.shell.commands.listing.HumanDurations;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code image ls}: lists the images that the swarm stores. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName({"image ls", "image list"})
+@Needs(Permission.READ)
+@Command(name = "ls", description = "List the images that the swarm stores")
+public final class ImageLs implements ShellCommand {
+
+    /** The length of {@code sha256:} and 12 digits. */
+    private static final int SHORT_DIGEST_LENGTH = 19;
+
+    @Mixin
+    private ListOptions options = new ListOptions();
+
+    private final SwarmImages images;
+    private final InstantSource clock;
+
+    @Activate
+    public ImageLs(@Reference SwarmImages images) {
+        this(images, InstantSource.system());
+    }
+
+    ImageLs(SwarmImages images, InstantSource clock) {
+        this.images = images;
+        this.clock = clock;
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        Instant now = clock.instant();
+        List<Column<StoredImage>> columns = List.of(
+                Column.of("IMAGE", "Image", ImageLs::name),
+                Column.of("DIGEST", "Digest", this::digest),
+                Column.of("PLATFORMS", "Platforms", image -> String.join(",", image.platforms())),
+                Column.of("SIZE", "Size", image -> ByteSize.print(image.bytes())),
+                Column.of(
+                        "PUSHED",
+                        "PushedAt",
+                        image -> HumanDurations.format(Duration.between(image.pushedAt(), now)) + " ago"),
+                Column.of("USED BY", "UsedBy", ImageLs::users));
+        return Outcome.table(columns, images.list(), options);
+    }
+
+    /** Returns the shortest name that identifies the image. */
+    static String name(StoredImage image) {
+        SwarmImageName name = image.name();
+        return (name.tag().isEmpty() ? name : name.withDigest("")).toString();
+    }
+
+    private String digest(StoredImage image) {
+        String digest = image.name().digest();
+        return options.noTrunc() ? digest : digest.substring(0, SHORT_DIGEST_LENGTH);
+    }
+
+    private static String users(StoredImage image) {
+        return image.services().isEmpty() && image.inHistory() ? "(history)" : String.join(",", image.services());
+    }
+}

@@ -1,0 +1,79 @@
+package org.skep.shell.commands.image;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.InstantSource;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.skep.api.command.ShellCommand;
+import org.skep.api.runtime.SwarmImageName;
+import org.skep.images.SwarmImages;
+import org.skep.shell.commands.testing.CommandRunner;
+import org.skep.shell.commands.testing.FakeControl;
+import org.skep.shell.commands.testing.FakeSession;
+import org.skep.shell.commands.testing.FakeSwarmImages;
+import org.skep.shell.commands.testing.Fakes;
+
+class ImageCommandsTest {
+
+    private static final String DIGEST = "sha256:" + "a".repeat(64);
+
+    private final FakeSwarmImages images = new FakeSwarmImages();
+    private final FakeSession session = new FakeSession().file("-", "");
+
+    private String printed(ShellCommand command, String... words) {
+        return CommandRunner.print(CommandRunner.run(command, session, words));
+    }
+
+    private void given(String tag, List<String> services) {
+        images.images.add(new SwarmImages.StoredImage(
+                new SwarmImageName("app", tag, DIGEST),
+                2048,
+                List.of("linux/amd64"),
+                Fakes.NOW.minusSeconds(120),
+                services,
+                true));
+    }
+
+    @Test
+    void listsTaggedAndUntaggedImages() {
+        given("1", List.of("web"));
+        given("", List.of());
+
+        String table = printed(new ImageLs(images, InstantSource.fixed(Fakes.NOW)));
+
+        assertThat(table.replaceAll(" +", " ").lines())
+                .containsExactly(
+                        "IMAGE DIGEST PLATFORMS SIZE PUSHED USED BY",
+                        "skep.internal/app:1 sha256:aaaaaaaaaaaa linux/amd64 2KiB 2 minutes ago web",
+                        "skep.internal/app@" + DIGEST
+                                + " sha256:aaaaaaaaaaaa linux/amd64 2KiB 2 minutes ago (history)");
+    }
+
+    @Test
+    void removesValidNamesAndReportsTheOthers() {
+        assertThat(printed(new ImageRm(images), "-f", "App", "app")).contains("\"App\" is not a valid name");
+        assertThat(images.calls).containsExactly("remove skep.internal/app:latest force=true");
+    }
+
+    @Test
+    void pruneNeedsConfirmationUnlessItIsADryRun() {
+        given("1", List.of());
+
+        assertThatThrownBy(() -> printed(new ImagePrune(images), "--all")).hasMessageContaining("cancelled");
+        assertThat(printed(new ImagePrune(images), "--dry-run")).isEqualTo("Would delete:\nskep.internal/app:1");
+        assertThat(images.calls).containsExactly("prune all=false dryRun=true");
+    }
+
+    @Test
+    void loadNeedsHostAccess() {
+        FakeControl control = new FakeControl();
+        assertThat(printed(new ImageLoad(control, images), "-t", "app:1", "-")).isEqualTo("skep.internal/app:1");
+
+        control.hostAccessRefused = true;
+
+        assertThatThrownBy(() -> printed(new ImageLoad(control, images), "-")).hasMessageContaining("refused");
+        assertThat(images.calls).containsExactly("load");
+    }
+}
