@@ -1,0 +1,183 @@
+package org.skep.itests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.itests.cluster.support.SwarmFixture.eventually;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.ProcessRunner.Result;
+import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.VirtualHost;
+import org.skep.itests.hosts.VirtualHosts;
+
+/** Tests the images that the swarm stores, with three managers and a worker that have their own engines. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ImagesIT {
+    private static final String COMPOSE_FILE = """
+            services:
+              web:
+                build: .
+                command: sleep 9999
+                stop_grace_period: 1s
+                deploy: {placement: {constraints: [node.role==worker]}}
+            """;
+
+    private static final String CURL = "curl -s --noproxy '*' ";
+    private static final String PEER_ADDRESS = "127.0.0.1:5000";
+    private static final Pattern COMPARED_PARTS =
+            Pattern.compile("HTTP/1\\.1 \\d+|Docker-Content-Digest: \\S+|\"code\":\"\\w+\"");
+
+    @RegisterExtension
+    static final VirtualHosts hosts = VirtualHosts.of(4).withEngines();
+
+    private static SwarmFixture swarm;
+
+    private final VirtualHost manager = hosts.get(1);
+    private final VirtualHost worker = hosts.get(4);
+
+    @BeforeAll
+    static void createSwarm() {
+        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
+        swarm = SwarmFixture.of(hosts.all().subList(0, 3), List.of(hosts.get(4)));
+    }
+
+    private String shell(String script) {
+        return manager.run("sh", "-ec", script).expectSuccess().strip();
+    }
+
+    /** Sends the output of a script to a command over SSH. */
+    private Result pipe(String script, String command) {
+        List<String> line = new ArrayList<>(List.of("sh", "-c", script + " | \"$@\"", "-"));
+        line.addAll(manager.skepd().shell().sshCommand(command));
+        return manager.run(line.toArray(String[]::new));
+    }
+
+    private Result buildAndDeploy(String version, String lastStep) throws IOException {
+        Path project = Files.createDirectories(manager.home().resolve("project"));
+        Files.writeString(project.resolve("compose.yaml"), COMPOSE_FILE);
+        Files.writeString(project.resolve("Dockerfile"), "FROM busybox\nCOPY version /\n" + lastStep);
+        Files.writeString(project.resolve("version"), version);
+        return pipe("tar -C " + project + " -c .", "stack deploy -d --build shop -");
+    }
+
+    private void awaitOnWorker(String service, String command, String output) {
+        String script = "docker exec $(docker ps -q -f label=com.docker.swarm.service.name=" + service + ") " + command;
+        eventually(service + " prints " + output, () -> worker.run("sh", "-c", script)
+                .expectSuccess()
+                .strip()
+                .equals(output));
+    }
+
+    private static String deployedImage() {
+        return swarm.skep("service inspect --format {{.Spec.TaskTemplate.ContainerSpec.Image}} shop_web")
+                .strip();
+    }
+
+    @Test
+    @Order(1)
+    void buildsAProjectFromAnArchiveAndRunsItOnAnotherNode() throws IOException {
+        buildAndDeploy("one", "").expectSuccess();
+        awaitOnWorker("shop_web", "cat /version", "one");
+        String image = deployedImage();
+        Set<String> tasks = swarm.awaitRunning("shop_web", 1);
+        assertThat(image).startsWith("skep.internal/shop-web:latest@sha256:");
+
+        buildAndDeploy("one", "").expectSuccess();
+        Result failedBuild = buildAndDeploy("two", "COPY missing /");
+        swarm.skep("plugin set images quota=1k");
+        Result fullQuota = buildAndDeploy("two", "");
+        swarm.skep("plugin set images quota=20g");
+
+        assertThat(failedBuild.expect(1).err()).contains("cannot build skep.internal/shop-web");
+        assertThat(fullQuota.expect(1).err()).contains("would exceed their quota");
+        assertThat(deployedImage()).isEqualTo(image);
+        assertThat(swarm.runningTasks("shop_web")).isEqualTo(tasks);
+
+        buildAndDeploy("two", "").expectSuccess();
+        awaitOnWorker("shop_web", "cat /version", "two");
+        assertThat(manager.skep("image rm " + image).expect(1).err()).contains("an earlier revision");
+    }
+
+    @Test
+    @Order(2)
+    void respondsToOtherClientsLikeDockerRegistry() throws IOException {
+        assumeTrue(
+                manager.run("sh", "-c", "command -v skopeo && command -v docker-registry")
+                                .status()
+                        == 0,
+                "skipped: needs skopeo and docker-registry");
+        Path home = manager.home();
+        Files.writeString(
+                home.resolve("registry.yml"),
+                "{version: 0.1, storage: {filesystem: {rootdirectory: %s/registry}}, http: {addr: \"%s\"}}"
+                        .formatted(home, PEER_ADDRESS));
+        shell("docker-registry serve %1$s/registry.yml >%1$s/registry.log 2>&1 &".formatted(home));
+        shell("docker tag web:v1 skep.internal/web:1; docker -H unix://%s/docker.sock push skep.internal/web:1"
+                .formatted(manager.state()));
+        String[] login = swarm.skep("image credentials").strip().split(" ");
+        eventually("docker-registry listens", () -> shell(CURL + PEER_ADDRESS + "/v2/")
+                .equals("{}"));
+
+        String copy = "skopeo --insecure-policy copy -q ";
+        shell(copy + "--src-tls-verify=false --src-creds %s docker://%s/web:1 oci:%s/oci:1"
+                .formatted(login[1], login[0], home));
+        for (String address : List.of(login[0], PEER_ADDRESS)) {
+            shell(copy + "--dest-tls-verify=false --dest-creds %s oci:%s/oci:1 docker://%s/copy:1"
+                    .formatted(login[1], home, address));
+        }
+
+        String layer = "sha256:" + shell("ls -S " + home + "/oci/blobs/sha256 | head -n 1");
+        for (String request : List.of(
+                "",
+                "copy/manifests/1",
+                "copy/manifests/2",
+                "copy/blobs/" + layer + " -I",
+                "copy/blobs/" + layer + " -r 0-9",
+                "copy/blobs/sha256:" + "0".repeat(64),
+                "copy/tags/list",
+                "none/tags/list",
+                "copy/manifests/2 -X PUT -d junk -H 'Content-Type: application/vnd.oci.image.manifest.v1+json'",
+                "other/blobs/uploads/ -X POST",
+                "other/blobs/uploads/'?from=copy&mount=" + layer + "' -X POST")) {
+            assertThat(respond(login[0], login[1], request))
+                    .as(request)
+                    .isNotEmpty()
+                    .isEqualTo(respond(PEER_ADDRESS, login[1], request));
+        }
+        assertThat(respond(login[0], "skep:wrong", "")).containsExactly("HTTP/1.1 401", "\"code\":\"UNAUTHORIZED\"");
+    }
+
+    /** Returns the status, the digest and the error code of a response. */
+    private List<String> respond(String address, String credentials, String request) {
+        String response = shell(CURL + "-i -u %s -H 'Accept: application/vnd.oci.image.manifest.v1+json' %s/v2/%s"
+                .formatted(credentials, address, request));
+        return COMPARED_PARTS.matcher(response).results().map(MatchResult::group).toList();
+    }
+
+    @Test
+    @Order(3)
+    void imagesSurviveTheLossOfTheManagerThatStoredThem() {
+        pipe("docker save web:v2", "image load -t loaded -").expectSuccess();
+        manager.powerOff();
+        eventually("another manager leads", () -> swarm.leader() != manager);
+
+        swarm.skep("service create -d --name loaded --constraint node.role==worker skep.internal/loaded");
+        swarm.skep("stack rollback -d shop");
+
+        awaitOnWorker("loaded", "sh -c 'echo $VERSION'", "v2");
+        awaitOnWorker("shop_web", "cat /version", "one");
+    }
+}
