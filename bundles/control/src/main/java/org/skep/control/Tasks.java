@@ -10,7 +10,11 @@ public interface Tasks {
 
     List<Task> list();
 
+    /** Returns the tasks of the service's replicas. */
     List<Task> ofService(String serviceId);
+
+    /** Returns the tasks of the service's replicas and pre-start steps. */
+    List<Task> allOfService(String serviceId);
 
     List<Task> onNode(String nodeId);
 

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 
@@ -30,8 +31,11 @@ public final class DirtyServices {
         }
     }
 
-    /** Marks the task's slot. */
+    /** Marks the task's slot. The task of a pre-start step belongs to no slot. */
     public void add(Service service, Task task) {
+        if (PreStartSteps.isStep(task)) {
+            return;
+        }
         DirtyService entry =
                 entries.computeIfAbsent(service.getId(), id -> new DirtyService(id, false, new HashSet<>()));
         if (!entry.allSlots()) {

@@ -4,6 +4,7 @@ import java.util.List;
 import org.skep.orchestrator.reaper.TaskReaper;
 import org.skep.orchestrator.replicated.TaskMover;
 import org.skep.orchestrator.restart.DelayedStartReconciler;
+import org.skep.orchestrator.update.PreStartReconciler;
 import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;
@@ -22,6 +23,7 @@ final class OrchestratorLoop implements Reconciler {
         reconcilers = List.of(
                 new DelayedStartReconciler(store),
                 new TaskMover(store),
+                new PreStartReconciler(store),
                 new ServiceReconciler(store),
                 // The constraint enforcer must follow the service reconciler, which starts the updates that the
                 // enforcer checks for.

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.protocol.JobRun;
 import org.skep.protocol.JobStatus;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -187,7 +188,7 @@ public final class ServicePlan {
 
     /** Creates a task that starts once the slot's previous tasks have stopped. */
     public void fillSlot(SlotKey slot) {
-        if (!reserve(roomForTasks)) {
+        if (waitsForPreStart(slot) || !reserve(roomForTasks)) {
             return;
         }
         Task newTask = newTask(slot, TaskState.READY);
@@ -199,6 +200,15 @@ public final class ServicePlan {
                 TaskState.SHUTDOWN,
                 false,
                 List.of(slotIsFree ? TaskStates.withStartRequested(newTask) : newTask)));
+    }
+
+    /** While pre-start steps are unfinished, a slot gets a task only to continue an earlier task's work. */
+    private boolean waitsForPreStart(SlotKey key) {
+        if (!PreStartSteps.isUnfinished(service)) {
+            return false;
+        }
+        Optional<Task> previous = Slot.of(service, view, key).map(Slot::newest);
+        return previous.isEmpty() || previous.get().getResting();
     }
 
     /** Advances a task's desired state. A desired state never moves backward. */

@@ -212,7 +212,7 @@ final class ServiceReconciler implements Reconciler {
         Service service = view.services().get(entry.serviceId()).orElse(null);
         if (service == null) {
             updater.remove(entry.serviceId());
-            orphans.addAll(view.tasks().ofService(entry.serviceId()));
+            orphans.addAll(view.tasks().allOfService(entry.serviceId()));
             return;
         }
         ModeOrchestrator mode = orchestratorsByMode.get(service.getSpec().getModeCase());

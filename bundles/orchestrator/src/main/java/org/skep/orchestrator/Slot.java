@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.orchestrator.restart.RestartRules;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.placement.Outdated;
@@ -50,7 +51,8 @@ public record Slot(SlotKey key, List<Task> tasks) {
         Collection<Task> candidates = key.nodeId().isEmpty()
                 ? view.tasks().inSlot(service.getId(), key.number())
                 : view.tasks().onNode(key.nodeId());
-        return candidates.stream().filter(task -> task.getServiceId().equals(service.getId()));
+        return candidates.stream()
+                .filter(task -> task.getServiceId().equals(service.getId()) && !PreStartSteps.isStep(task));
     }
 
     public List<Task> activeTasks() {

@@ -1,11 +1,15 @@
 package org.skep.orchestrator;
 
 import java.time.Instant;
+import java.util.Optional;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Endpoint;
 import org.skep.protocol.Ids;
+import org.skep.protocol.PreStartSpecs;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
@@ -17,6 +21,37 @@ public final class TaskFactory {
     private TaskFactory() {}
 
     public static Task newTask(Service service, SlotKey slot, TaskState desired, View view, Instant now) {
+        Optional<Task> previous = Slot.of(service, view, slot).map(Slot::newest);
+        // Until the pre-start steps have completed, a replacement runs the same version as the task that it replaces.
+        boolean keepsSpec = previous.isPresent() && PreStartSteps.isUnfinished(service);
+        Service source = keepsSpec ? withSpecOf(previous.get(), service) : service;
+        Task.Builder task = fromSpec(source, slot, desired, view, now);
+        // If the slot was stopped temporarily, the new task reuses the previous task's container.
+        previous.flatMap(old -> ResumableContainer.find(old, task)).ifPresent(task::setResumes);
+        return task.build();
+    }
+
+    /** Creates the task for the service's current pre-start step. The task has no ports. */
+    public static Task newPreStartTask(Service service, View view, Instant now) {
+        int step = service.getPreStart().getStep();
+        TaskSpec spec = service.getSpec().getTask();
+        // With the first replica's slot number, the task gets that replica's volumes and the node that has their data.
+        SlotKey slot = new SlotKey(service.getSpec().hasReplicated() ? 1 : 0, "");
+        return fromSpec(service, slot, TaskState.COMPLETE, view, now)
+                .setSpec(PreStartSpecs.of(spec, spec.getPreStart(step - 1)))
+                .setPreStartStep(step)
+                .clearEndpoint()
+                .build();
+    }
+
+    private static Service withSpecOf(Task task, Service service) {
+        Service.Builder earlier = service.toBuilder().setSpecVersion(task.getSpecVersion());
+        earlier.getSpecBuilder().setTask(task.getSpec()).setAnnotations(task.getServiceAnnotations());
+        earlier.getSpecBuilder().setEndpoint(task.getEndpoint().getSpec());
+        return earlier.build();
+    }
+
+    private static Task.Builder fromSpec(Service service, SlotKey slot, TaskState desired, View view, Instant now) {
         Task.Builder task = Task.newBuilder()
                 .setId(Ids.random())
                 .setServiceId(service.getId())
@@ -44,11 +79,6 @@ public final class TaskFactory {
         if (!logDriver.equals(Driver.getDefaultInstance())) {
             task.setLogDriver(logDriver);
         }
-        // If the slot was stopped temporarily, the new task reuses the previous task's container.
-        Slot.of(service, view, slot)
-                .map(Slot::newest)
-                .flatMap(previous -> ResumableContainer.find(previous, task))
-                .ifPresent(task::setResumes);
-        return task.build();
+        return task;
     }
 }

@@ -17,11 +17,16 @@ public final class TaskNames {
         return explicitName.isEmpty() ? of(task) + "." + task.getId() : explicitName;
     }
 
+    /** Returns {@link #slot}, or {@code pre-start-N} for the task of a pre-start step. */
+    public static String place(Task task) {
+        return PreStartSteps.isStep(task) ? "pre-start-" + task.getPreStartStep() : slot(task);
+    }
+
     /**
      * Returns the slot number or the node ID. The first task of a replicated job has slot 0, and no node while it is
      * pending.
      */
-    public static String place(Task task) {
+    public static String slot(Task task) {
         boolean pendingJob = task.hasJobIteration() && task.getNodeId().isEmpty();
         return task.getSlot() == 0 && !pendingJob ? task.getNodeId() : Long.toString(task.getSlot());
     }

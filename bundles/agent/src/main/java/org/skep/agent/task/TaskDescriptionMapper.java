@@ -31,6 +31,7 @@ import org.skep.protocol.HttpRoutes;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.PortConfig;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.ResourceRequirements;
 import org.skep.protocol.Resources;
 import org.skep.protocol.RestartPolicy.RestartCondition;
@@ -243,7 +244,9 @@ final class TaskDescriptionMapper {
      */
     private static List<String> aliases(NetworkAttachment attachment, Task task, String taskName) {
         List<String> aliases = new ArrayList<>(attachment.getAliasesList());
-        for (String alias : List.of(task.getServiceAnnotations().getName(), taskName)) {
+        // The service's name must not resolve to the task of a pre-start step.
+        String serviceName = task.getServiceAnnotations().getName();
+        for (String alias : PreStartSteps.isStep(task) ? List.of(taskName) : List.of(serviceName, taskName)) {
             if (!alias.isEmpty() && !aliases.contains(alias)) {
                 aliases.add(alias);
             }

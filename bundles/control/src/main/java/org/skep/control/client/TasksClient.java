@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.skep.control.Tasks;
 import org.skep.control.standing.ServiceTasks;
 import org.skep.protocol.Node;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
 import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.control.NodeList;
@@ -26,6 +27,13 @@ record TasksClient(LeaderStub api) implements Tasks {
 
     @Override
     public List<Task> ofService(String serviceId) {
+        return allOfService(serviceId).stream()
+                .filter(task -> !PreStartSteps.isStep(task))
+                .toList();
+    }
+
+    @Override
+    public List<Task> allOfService(String serviceId) {
         return api.list(leader -> leader.listTasksOfService(reference(serviceId)), TaskList::getTasksList);
     }
 

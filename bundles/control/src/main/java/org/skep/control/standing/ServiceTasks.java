@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.OnDemandJobs;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -22,7 +23,9 @@ public final class ServiceTasks {
 
     /** Like {@link #count(Collection, Function, Collection)}, for the tasks of all services in one list. */
     public static List<TaskCounts> count(Collection<Service> services, List<Task> tasks, Collection<Node> nodes) {
-        Map<String, List<Task>> tasksByService = tasks.stream().collect(Collectors.groupingBy(Task::getServiceId));
+        Map<String, List<Task>> tasksByService = tasks.stream()
+                .filter(task -> !PreStartSteps.isStep(task))
+                .collect(Collectors.groupingBy(Task::getServiceId));
         return count(services, id -> tasksByService.getOrDefault(id, List.of()), nodes);
     }
 

@@ -9,14 +9,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.protocol.JobRun;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.OnDemandJobs;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
@@ -75,14 +78,25 @@ final class SlotEvaluator {
 
     List<Place> evaluate(Collection<Task> tasks) {
         Map<String, List<Task>> tasksBySlot = tasks.stream()
+                .filter(task -> !PreStartSteps.isStep(task))
                 .filter(task -> !Standing.isJob(service) || isOfCurrentIteration(task))
                 .sorted(OLDEST_FIRST.reversed())
                 .collect(Collectors.groupingBy(this::slotId));
-        return tasksBySlot.entrySet().stream()
+        Stream<Place> slots = tasksBySlot.entrySet().stream()
                 .map(slot -> evaluateSlot(slot.getKey(), slot.getValue()))
                 .sorted(Comparator.<Place>comparingLong(slot -> slot.task().getSlot())
-                        .thenComparing(Place::name))
-                .toList();
+                        .thenComparing(Place::name));
+        Stream<Place> steps = tasks.stream()
+                .filter(task -> PreStartSteps.isStep(task) && isDesired(task) && TaskStatuses.isLive(task))
+                .map(this::evaluatePreStartStep);
+        return Stream.concat(steps, slots).toList();
+    }
+
+    /** A step never counts as a replica, but a step that cannot start makes the service stuck. */
+    private Place evaluatePreStartStep(Task task) {
+        List<Task> tasks = List.of(task);
+        Phase phase = phase(task, tasks) == Phase.STUCK ? Phase.STUCK : Phase.UNDER_WAY;
+        return new Place(TaskNames.place(task), TaskNames.of(task), task, false, phase, explainer.explain(task, tasks));
     }
 
     private String slotId(Task task) {

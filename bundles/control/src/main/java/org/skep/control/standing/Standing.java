@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.protocol.Node;
 import org.skep.protocol.OnDemandJobs;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
@@ -21,7 +22,8 @@ import org.skep.protocol.UpdateStatus;
  * Service status: how far a service has converged to its specification. The status depends only on the stored state and
  * the time, so all clients get the same result.
  *
- * @param places the slots in order, including slots that await removal or an update
+ * @param places the pre-start step that is in progress, then the slots in order, including slots that await removal or
+ *     an update
  * @param running the number of slots with a running task
  * @param done the number of converged slots: running, or completed if the tasks run once; for a job, only completed
  * @param total the desired number of slots
@@ -46,7 +48,7 @@ public record Standing(
     }
 
     /**
-     * @param tasks all tasks of the service
+     * @param tasks all tasks of the service; with the tasks of pre-start steps, the status also explains those tasks
      * @param nodes finds a node by its ID
      */
     public static Standing of(
@@ -135,7 +137,7 @@ public record Standing(
 
     /** Whether all tasks are in their desired state. An update may still be monitoring the tasks. */
     public boolean complete() {
-        return done == total && (!global() || total > 0 || idle());
+        return done == total && (!global() || total > 0 || idle()) && !PreStartSteps.isBlocking(service);
     }
 
     public UpdateStatus.UpdateState update() {
@@ -184,7 +186,8 @@ public record Standing(
             return service.getUpdateStatus().getMessage().replaceFirst("^update ", "");
         }
         return places.stream()
-                .filter(place -> place.counts() && TaskStatuses.waitsForDependency(place.task()))
+                .filter(place -> place.counts() || PreStartSteps.isStep(place.task()))
+                .filter(place -> TaskStatuses.waitsForDependency(place.task()))
                 .map(place -> place.task().getStatus().getErr())
                 .findFirst()
                 .orElse("");
@@ -201,6 +204,7 @@ public record Standing(
     private Phase phaseOfSlots(Instant now) {
         boolean noEligibleNode = global()
                 && total == 0
+                && !PreStartSteps.isBlocking(service)
                 && !now.isBefore(Times.instant(service.getMeta().getUpdatedAt()).plus(SlotEvaluator.PENDING_TIMEOUT));
         return noEligibleNode || places.stream().anyMatch(place -> place.phase() == Phase.STUCK)
                 ? Phase.STUCK
@@ -231,6 +235,13 @@ public record Standing(
     }
 
     private String describeMissingTasks() {
+        if (PreStartSteps.isBlocking(service)) {
+            Stream<String> steps = places.stream()
+                    .filter(place -> PreStartSteps.isStep(place.task()))
+                    .map(Place::toString);
+            String summary = PreStartSteps.describe(service) + " has not completed";
+            return Stream.concat(Stream.of(summary), steps).collect(Collectors.joining("; "));
+        }
         if (global() && total == 0) {
             return "no node may run a task of this service";
         }

@@ -150,6 +150,10 @@ class AuthorizationTest {
                 .putAllOptions(options));
     }
 
+    private static void privilegedStep(TaskSpec.Builder task) {
+        task.addPreStartBuilder().addCommand("migrate").setPrivileged(true);
+    }
+
     private static void privileged(TaskSpec.Builder task) {
         task.getContainerBuilder().getHostBuilder().setPrivileged(true);
     }
@@ -270,6 +274,7 @@ class AuthorizationTest {
                 access("dropped capabilities", true, true, task -> task.getContainerBuilder()
                         .addCapabilityDrop("ALL")),
                 access("privileges", false, false, AuthorizationTest::privileged),
+                access("privileged step", false, false, AuthorizationTest::privilegedStep),
                 access("a bind mount", true, false, mount(Mount.Type.BIND, "/etc")),
                 access("the API socket", true, false, mount(Mount.Type.BIND, "/var/run/docker.sock")),
                 access("an admin's bind volume", true, false, mount(Mount.Type.VOLUME, "etc")),

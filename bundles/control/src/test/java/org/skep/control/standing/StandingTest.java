@@ -90,6 +90,41 @@ class StandingTest {
         assertThat(converged.places()).extracting(Place::name).containsExactly("web.1", "web.2");
     }
 
+    private Task.Builder preStartTask(TaskState state) {
+        web.getSpecBuilder().getTaskBuilder().clearPreStart().addPreStartBuilder();
+        web.getPreStartBuilder().setStep(1);
+        return task(1, state).setPreStartStep(1);
+    }
+
+    @Test
+    void runningPreStartStepIsNoReplica() {
+        Standing status = after(600, preStartTask(TaskState.RUNNING));
+
+        assertThat(status.phase()).isEqualTo(Phase.UNDER_WAY);
+        assertThat(status.running()).isZero();
+        assertThat(status.reason()).startsWith("pre-start step 1 of 1 has not completed; ");
+        assertThat(status.reason()).contains("pre-start-1: running on node alpha");
+    }
+
+    @Test
+    void pendingPreStartStepWaitsForDependencyOrIsStuck() {
+        Task.Builder step = preStartTask(TaskState.PENDING).clearNodeId();
+        assertThat(after(10, failing(step, "no suitable node")).phase()).isEqualTo(Phase.STUCK);
+
+        step.getStatusBuilder().setErr("waits until db is healthy").setHeldBack(true);
+        assertThat(after(10, step).phase()).isEqualTo(Phase.UNDER_WAY);
+        assertThat(after(10, step).waitReason()).isEqualTo("waits until db is healthy");
+    }
+
+    @Test
+    void failedPreStartStepIsLastFailure() {
+        Task.Builder step = preStartTask(TaskState.FAILED);
+        web.getUpdateStatusBuilder().setState(UpdateState.PAUSED).setMessage("failed in task " + step.getId());
+
+        assertThat(after(0, step).phase()).isEqualTo(Phase.STUCK);
+        assertThat(after(0, step).lastFailure()).contains(step.build());
+    }
+
     @Test
     void aTaskThatWaitsLongForTheSameThingIsStuck() {
         Task.Builder waiting =

@@ -164,7 +164,7 @@ final class LogSubscription {
             nodes.addAll(disconnectedSince.keySet());
         }
         selector.getServiceIdsList()
-                .forEach(service -> view.tasks().ofService(service).forEach(task -> addNode(nodes, task)));
+                .forEach(service -> view.tasks().allOfService(service).forEach(task -> addNode(nodes, task)));
         selector.getTaskIdsList().forEach(task -> view.tasks().get(task).ifPresent(found -> addNode(nodes, found)));
         return nodes;
     }

@@ -22,6 +22,7 @@ import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.PublishMode;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
@@ -217,6 +218,7 @@ final class TopologyUpdates {
                 .setNodeId(task.getNodeId())
                 .addAllNameServers(task.getSpec().getContainer().getDnsConfig().getNameserversList())
                 .setServing(state == TaskState.RUNNING_VALUE
+                        && !PreStartSteps.isStep(task)
                         && task.getDesiredState().getNumber() <= TaskState.COMPLETE_VALUE
                         && node.filter(TopologyUpdates::isAlive)
                                 .filter(host -> !StaleStatus.test(task, host))

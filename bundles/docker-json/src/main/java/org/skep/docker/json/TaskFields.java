@@ -16,6 +16,7 @@ import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.Placement;
 import org.skep.protocol.PlacementPreference;
 import org.skep.protocol.Platform;
+import org.skep.protocol.PreStartStep;
 import org.skep.protocol.ResourceRequirements;
 import org.skep.protocol.Resources;
 import org.skep.protocol.RestartPolicy;
@@ -86,6 +87,14 @@ public final class TaskFields {
                     Form.LABELS,
                     NetworkAttachmentConfig::getDriverAttachmentOptsMap,
                     NetworkAttachmentConfig.Builder::putAllDriverAttachmentOpts)
+            .form();
+    private static final Form<PreStartStep> STEP = Shape.of(PreStartStep::newBuilder, PreStartStep.Builder::build)
+            .putIfNotEmpty("Command", Form.TEXTS, PreStartStep::getCommandList, PreStartStep.Builder::addAllCommand)
+            .putIfNotEmpty("Image", Form.TEXT, PreStartStep::getImage, PreStartStep.Builder::setImage)
+            .putIfNotEmpty("User", Form.TEXT, PreStartStep::getUser, PreStartStep.Builder::setUser)
+            .putIfNotEmpty("Dir", Form.TEXT, PreStartStep::getDir, PreStartStep.Builder::setDir)
+            .putIfNotEmpty("Env", Form.TEXTS, PreStartStep::getEnvList, PreStartStep.Builder::addAllEnv)
+            .putIfNotEmpty("Privileged", Form.SWITCH, PreStartStep::getPrivileged, PreStartStep.Builder::setPrivileged)
             .form();
 
     private static final Part<ResourceRequirements, ResourceRequirements.Builder> RESOURCES =
@@ -193,6 +202,9 @@ public final class TaskFields {
     public static final Field<Long> FORCE_UPDATE = TASK.field(
                     "ForceUpdate", Form.COUNT, TaskSpec::getForceUpdate, TaskSpec.Builder::setForceUpdate)
             .always();
+    /** The steps that run before the tasks of a new specification. A Skep extension. */
+    public static final Field<List<PreStartStep>> PRE_START =
+            TASK.field("PreStart", STEP.list(), TaskSpec::getPreStartList, TaskFields::setPreStart);
 
     static final List<Field<?>> ALL = List.of(
             CPU_LIMIT,
@@ -215,9 +227,14 @@ public final class TaskFields {
             STRATEGY,
             PLATFORMS,
             NETWORKS,
-            FORCE_UPDATE);
+            FORCE_UPDATE,
+            PRE_START);
 
     private TaskFields() {}
+
+    private static void setPreStart(TaskSpec.Builder task, List<PreStartStep> steps) {
+        task.clearPreStart().addAllPreStart(steps);
+    }
 
     /** A negative value selects the kernel's default. */
     private static void setSwappiness(ResourceRequirements.Builder resources, long value) {

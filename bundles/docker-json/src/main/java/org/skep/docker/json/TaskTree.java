@@ -31,6 +31,7 @@ public final class TaskTree {
                 .put("Spec", specJson)
                 .put("ServiceID", task.getServiceId())
                 .some("Slot", task.getSlot())
+                .some("PreStartStep", (long) task.getPreStartStep())
                 .some("NodeID", task.getNodeId())
                 .some("GenericResources", Tree.list(task.getAssignedGenericResourcesList(), TaskFields.GENERIC.write()))
                 .has(task.hasJobIteration(), "JobIteration", task.getJobIteration(), iteration -> new Tree()

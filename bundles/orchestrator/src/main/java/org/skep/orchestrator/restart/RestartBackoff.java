@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.SplittableRandom;
 import org.skep.orchestrator.TaskStates;
 import org.skep.protocol.CrashLoop;
-import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
@@ -30,8 +29,8 @@ final class RestartBackoff {
     private RestartBackoff() {}
 
     /** Returns the crash loop state for the replacement of an ended task. */
-    static CrashLoop nextCrashLoop(Task ended, Task replacement, Service service, Instant now) {
-        int failures = failures(ended, service);
+    static CrashLoop nextCrashLoop(Task ended, Task replacement, Instant now) {
+        int failures = failures(ended, replacement);
         return CrashLoop.newBuilder()
                 .setFailures(failures)
                 .setRejected(ended.getStatus().getState() == TaskState.REJECTED)
@@ -40,8 +39,8 @@ final class RestartBackoff {
     }
 
     /** Counts consecutive failures. A new spec or a stable run resets the count. */
-    private static int failures(Task ended, Service service) {
-        if (!TaskStates.hasFailed(ended) || !ended.getSpecVersion().equals(service.getSpecVersion())) {
+    private static int failures(Task ended, Task replacement) {
+        if (!TaskStates.hasFailed(ended) || !ended.getSpecVersion().equals(replacement.getSpecVersion())) {
             return 0;
         }
         return ranStably(ended) ? 1 : ended.getCrashLoop().getFailures() + 1;

@@ -60,8 +60,7 @@ public final class RestartSupervisor {
     private static Task newReplacement(ServicePlan plan, Slot slot, Task newest, List<Task> toReplace) {
         Task.Builder replacement = plan.newTask(slot.key(), TaskState.READY).toBuilder();
         if (!TaskStates.isDisplaced(newest, plan.view())) {
-            replacement.setCrashLoop(
-                    RestartBackoff.nextCrashLoop(newest, replacement.build(), plan.service(), plan.now()));
+            replacement.setCrashLoop(RestartBackoff.nextCrashLoop(newest, replacement.build(), plan.now()));
         }
         boolean slotIsFree = Slot.allTasks(plan.service(), plan.view(), slot.key())
                 .filter(task -> toReplace.contains(task) || !TaskStates.isActive(task))

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Set;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -90,6 +91,11 @@ public final class UpdateStates {
         return pausedWithReason(service, "due to failure or early termination of task " + failed.getId());
     }
 
+    /** Also pauses a new service, which has no update in progress, so that the failure is reported in the same way. */
+    static Service pausedByPreStart(Service service, Task failed, Instant now) {
+        return pausedWithReason(isInProgress(service) ? service : started(service, now), describeFailure(failed));
+    }
+
     /**
      * Describes the failure that caused a rollback. The message includes the task's error, because the rollback
      * replaces the failed task.
@@ -97,7 +103,10 @@ public final class UpdateStates {
     private static String describeFailure(Task failed) {
         TaskStatus status = failed.getStatus();
         String error = status.getState() == TaskState.COMPLETE ? "task: exited with code 0" : status.getErr();
-        return "due to failure or early termination of task " + failed.getId() + (error.isEmpty() ? "" : ": " + error);
+        String cause = PreStartSteps.isStep(failed)
+                ? "because pre-start step " + failed.getPreStartStep() + " failed in task "
+                : "due to failure or early termination of task ";
+        return cause + failed.getId() + (error.isEmpty() ? "" : ": " + error);
     }
 
     static Service pausedByTimeout(Service service, Task overdue, Duration limit) {
@@ -127,7 +136,7 @@ public final class UpdateStates {
      * distinguishes the rollback's tasks from the tasks before the update.
      */
     static Service rolledBack(Service service, Task failed, Instant now) {
-        return service.toBuilder()
+        Service.Builder restored = service.toBuilder()
                 .setSpec(service.getPreviousSpec())
                 .setSpecVersion(service.getMeta().getVersion())
                 .clearPreviousSpec()
@@ -135,7 +144,9 @@ public final class UpdateStates {
                 .setUpdateStatus(UpdateStatus.newBuilder()
                         .setState(UpdateState.ROLLBACK_STARTED)
                         .setStartedAt(Times.timestamp(now))
-                        .setMessage("update rolled back " + describeFailure(failed)))
-                .build();
+                        .setMessage("update rolled back " + describeFailure(failed)));
+        PreStartSteps.begin(restored);
+        PreStartSteps.skipIfCompleted(restored);
+        return restored.build();
     }
 }

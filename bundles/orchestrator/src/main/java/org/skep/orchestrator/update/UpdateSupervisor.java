@@ -11,6 +11,7 @@ import java.util.function.BiFunction;
 import org.skep.orchestrator.ModeOrchestrator;
 import org.skep.orchestrator.ServicePlan;
 import org.skep.orchestrator.SlotKey;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.UpdateConfig.FailureAction;
@@ -65,7 +66,7 @@ public final class UpdateSupervisor {
      */
     public boolean advance(Service service, Set<SlotKey> slots) throws InterruptedException {
         UpdateProgress progress = inProgress.get(service.getId());
-        if (progress == null || !progress.isCurrentFor(service)) {
+        if (progress == null || !progress.isCurrentFor(service) || PreStartSteps.isBlocking(service)) {
             return false;
         }
         progress.refresh(store.view(), slots);
@@ -76,7 +77,7 @@ public final class UpdateSupervisor {
     /** Starts or advances the update after checking all slots. */
     public void advance(Service service, ModeOrchestrator mode) throws InterruptedException {
         remove(service.getId());
-        if (UpdateStates.isPaused(service)) {
+        if (UpdateStates.isPaused(service) || PreStartSteps.isBlocking(service)) {
             return;
         }
         ServicePlan plan = new ServicePlan(store.view(), service, timers.now());
@@ -168,7 +169,7 @@ public final class UpdateSupervisor {
                         : UpdateStates.pausedByFailure(current, failed));
     }
 
-    private static Service rolledBack(Transaction tx, Service service, Task failed, Instant now) {
+    static Service rolledBack(Transaction tx, Service service, Task failed, Instant now) {
         long targetRevision = Revisions.of(tx, service.getId()).stream()
                 .filter(revision -> revision.getSpec().equals(service.getPreviousSpec()))
                 .mapToLong(Revision::getNumber)

@@ -2,7 +2,9 @@ package org.skep.store.internal;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 import org.pcollections.TreePMap;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
 import org.skep.store.TaskTable;
 
@@ -49,7 +51,7 @@ final class IndexedTaskTable extends ObjectTable<Task> implements TaskTable {
         TreePMap<String, TreePMap<SlotIndexKey, Task>> services = byService;
         TreePMap<String, TreePMap<String, Task>> nodes = byNode;
         if (before != null && !inSameSlot(before, task)) {
-            services = remove(services, before.getServiceId(), SlotIndexKey.of(before));
+            services = remove(services, serviceKey(before), SlotIndexKey.of(before));
         }
         if (before != null && !before.getNodeId().equals(task.getNodeId())) {
             nodes = remove(nodes, before.getNodeId(), before.getId());
@@ -58,12 +60,21 @@ final class IndexedTaskTable extends ObjectTable<Task> implements TaskTable {
                 descriptor(),
                 idIndexWith(task),
                 updatedNameIndex(before, task),
-                put(services, task.getServiceId(), SlotIndexKey.of(task), task),
+                put(services, serviceKey(task), SlotIndexKey.of(task), task),
                 put(nodes, task.getNodeId(), task.getId(), task));
     }
 
     private static boolean inSameSlot(Task one, Task other) {
-        return one.getSlot() == other.getSlot() && one.getServiceId().equals(other.getServiceId());
+        return one.getSlot() == other.getSlot() && serviceKey(one).equals(serviceKey(other));
+    }
+
+    /** The tasks of pre-start steps have their own group, so that no reader counts them as replicas by accident. */
+    private static String serviceKey(Task task) {
+        return PreStartSteps.isStep(task) ? preStartKey(task.getServiceId()) : task.getServiceId();
+    }
+
+    private static String preStartKey(String serviceId) {
+        return serviceId + "/pre-start";
     }
 
     @Override
@@ -76,7 +87,7 @@ final class IndexedTaskTable extends ObjectTable<Task> implements TaskTable {
                 descriptor(),
                 idIndexWithout(id),
                 updatedNameIndex(before, null),
-                remove(byService, before.getServiceId(), SlotIndexKey.of(before)),
+                remove(byService, serviceKey(before), SlotIndexKey.of(before)),
                 remove(byNode, before.getNodeId(), id));
     }
 
@@ -106,6 +117,21 @@ final class IndexedTaskTable extends ObjectTable<Task> implements TaskTable {
     @Override
     public Collection<Task> ofService(String serviceId) {
         return group(byService, serviceId);
+    }
+
+    @Override
+    public Collection<Task> preStartOf(String serviceId) {
+        return group(byService, preStartKey(serviceId));
+    }
+
+    @Override
+    public Collection<Task> allOfService(String serviceId) {
+        Collection<Task> replicas = ofService(serviceId);
+        Collection<Task> steps = preStartOf(serviceId);
+        if (steps.isEmpty()) {
+            return replicas;
+        }
+        return Stream.concat(replicas.stream(), steps.stream()).toList();
     }
 
     @Override

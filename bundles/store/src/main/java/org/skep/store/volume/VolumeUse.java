@@ -105,7 +105,7 @@ public record VolumeUse(View view) {
                         view.services().all().stream()
                                 .filter(service -> mounts(service.getSpec().getTask()).stream()
                                         .anyMatch(mount -> mayName(mount, volume)))
-                                .flatMap(service -> view.tasks().ofService(service.getId()).stream()),
+                                .flatMap(service -> view.tasks().allOfService(service.getId()).stream()),
                         volume.getLocationsList().stream()
                                 .flatMap(location -> view.tasks().onNode(location.getNodeId()).stream()))
                 .filter(task -> uses(task, volume))

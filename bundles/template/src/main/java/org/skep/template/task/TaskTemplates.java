@@ -46,7 +46,7 @@ public final class TaskTemplates {
                         "Platform",
                         Fields.of(Map.of("OS", node.os(), "Architecture", node.architecture())))),
                 "Task",
-                Fields.of(Map.of("ID", task.getId(), "Name", TaskNames.full(task), "Slot", TaskNames.place(task)))));
+                Fields.of(Map.of("ID", task.getId(), "Name", TaskNames.full(task), "Slot", TaskNames.slot(task)))));
     }
 
     /**

@@ -3,6 +3,7 @@ package org.skep.shell.commands.field;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.skep.docker.json.Form;
 import org.skep.docker.json.Part;
 import org.skep.docker.json.SpecFields;
@@ -10,6 +11,7 @@ import org.skep.docker.json.TaskFields;
 import org.skep.protocol.GlobalJob;
 import org.skep.protocol.GlobalService;
 import org.skep.protocol.PlacementPreference;
+import org.skep.protocol.PreStartStep;
 import org.skep.protocol.ReplicatedJob;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceSpec;
@@ -19,7 +21,7 @@ import org.skep.shell.commands.value.DependencyParser;
 import org.skep.shell.commands.value.NumberParser;
 import org.skep.shell.commands.value.PlacementPreferenceParser;
 
-/** The service settings for mode, replicas, dependencies and placement. */
+/** The service settings for mode, replicas, dependencies, pre-start steps and placement. */
 final class PlacementFields {
 
     /** The service mode. */
@@ -92,6 +94,8 @@ final class PlacementFields {
                             FlagType.text("SERVICE"),
                             (dependencies, names) ->
                                     CollectionEdits.without(dependencies, ServiceDependency::getService, names)),
+            ServiceSetting.of(TaskFields.PRE_START, FlagType.<List<PreStartStep>>unparsed())
+                    .line(PrettyLine.of("ContainerSpec", "Pre-start", PlacementFields::describeSteps)),
             ServiceSetting.of(TaskFields.MOST_PER_NODE, FlagType.TASK_COUNT)
                     .label("Max Replicas Per Node")
                     .flag("--replicas-max-per-node", "Maximum number of tasks per node (default 0, unlimited)"),
@@ -152,6 +156,12 @@ final class PlacementFields {
                                 .setMaxConcurrent(1));
             case GLOBAL_JOB -> draft.spec().setGlobalJob(GlobalJob.getDefaultInstance());
         }
+    }
+
+    private static String describeSteps(List<PreStartStep> steps) {
+        return steps.stream()
+                .map(step -> (step.getImage() + " " + String.join(" ", step.getCommandList())).strip())
+                .collect(Collectors.joining("; "));
     }
 
     private static long replicas(ServiceSpec spec) {

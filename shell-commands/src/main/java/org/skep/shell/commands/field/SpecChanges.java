@@ -1,6 +1,8 @@
 package org.skep.shell.commands.field;
 
 import java.util.List;
+import java.util.stream.Stream;
+import org.skep.docker.json.TaskFields;
 import org.skep.protocol.ServiceSpec;
 
 /** Describes the differences between two service specs in terms of {@code service update} flags. */
@@ -10,9 +12,11 @@ public final class SpecChanges {
 
     /** Never includes values that may be secret. Environment variables are listed by name only. */
     public static List<String> between(ServiceSpec before, ServiceSpec after) {
-        List<String> changes = ServiceFields.ALL.stream()
-                .flatMap(setting -> setting.describeChanges(before, after))
-                .toList();
+        Stream<String> flags = ServiceFields.ALL.stream().flatMap(setting -> setting.describeChanges(before, after));
+        // No flag sets pre-start steps.
+        boolean sameSteps = TaskFields.PRE_START.of(before).equals(TaskFields.PRE_START.of(after));
+        Stream<String> steps = sameSteps ? Stream.empty() : Stream.of("pre-start steps");
+        List<String> changes = Stream.concat(flags, steps).toList();
         return changes.isEmpty() && !before.equals(after) ? List.of("other settings") : changes;
     }
 }

@@ -42,7 +42,7 @@ final class LogPrefix {
     private void loadPrefixes(String serviceId) {
         if (!serviceId.isEmpty()) {
             loadHostnames();
-            for (Task task : control.tasks().ofService(serviceId)) {
+            for (Task task : control.tasks().allOfService(serviceId)) {
                 String name = resolveNames
                         ? TaskNames.of(task)
                         : TableText.shortId(task.getServiceId(), noTrunc) + "." + TaskNames.place(task);

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.skep.control.standing.Place;
 import org.skep.control.standing.ServiceStatus;
 import org.skep.control.standing.Standing;
+import org.skep.protocol.PreStartSteps;
+import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateStatus.UpdateState;
@@ -69,7 +71,7 @@ final class ServiceProgress {
 
     private static List<ProgressLine> overall(Standing convergence) {
         if (convergence.global() && convergence.total() == 0) {
-            return List.of(ProgressLine.of("overall progress", "waiting for new tasks"));
+            return List.of(ProgressLine.of("overall progress", "waiting for new tasks" + preStartSuffix(convergence)));
         }
         if (convergence.job()) {
             return List.of(
@@ -83,7 +85,13 @@ final class ServiceProgress {
                 "overall progress",
                 (convergence.update() == UpdateState.ROLLBACK_STARTED ? "rolling back update: " : "")
                         + Math.min(convergence.done(), convergence.total()) + " out of " + convergence.total()
-                        + " tasks"));
+                        + " tasks" + preStartSuffix(convergence)));
+    }
+
+    /** Names the pre-start step that the tasks wait for; empty if the tasks wait for no step. */
+    static String preStartSuffix(Standing convergence) {
+        Service service = convergence.service();
+        return PreStartSteps.isBlocking(service) ? " (" + PreStartSteps.describe(service) + ")" : "";
     }
 
     private static long maxActiveTasks(Standing convergence) {

@@ -68,7 +68,7 @@ public final class ServiceWaiter {
     public void awaitRemoved(Service service, Session session) throws InterruptedException {
         DownNodes downNodes = new DownNodes(control);
         while (true) {
-            List<Task> remainingTasks = control.tasks().ofService(service.getId());
+            List<Task> remainingTasks = control.tasks().allOfService(service.getId());
             boolean serviceExists =
                     find(() -> control.services().get(service.getId())).isPresent();
             if (!serviceExists

@@ -94,7 +94,7 @@ public record StackConvergence(
             return ProgressLine.of(name, "running, but unhealthy");
         }
         String text = name + ": " + Math.min(convergence.done(), convergence.total()) + " out of " + convergence.total()
-                + (convergence.job() ? " tasks completed" : " tasks");
+                + (convergence.job() ? " tasks completed" : " tasks") + ServiceProgress.preStartSuffix(convergence);
         return switch (serviceStatus.state()) {
             case FAILED -> new ProgressLine(name, text + ": " + serviceStatus.reason(), text);
             case WAITING -> new ProgressLine(name, text + ": " + convergence.waitReason(), text);

@@ -68,7 +68,7 @@ public final class ServicePs implements ShellCommand {
                                 .forEach(line -> session.err().print("warning: " + line + "\n"));
                         session.err().flush();
                     }
-                    return control.tasks().ofService(service.getId());
+                    return control.tasks().allOfService(service.getId());
                 },
                 clock.instant());
     }

@@ -46,6 +46,7 @@ import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.RaftMemberStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -278,6 +279,13 @@ public final class FakeControl implements Control {
 
             @Override
             public List<Task> ofService(String serviceId) {
+                return allOfService(serviceId).stream()
+                        .filter(task -> !PreStartSteps.isStep(task))
+                        .toList();
+            }
+
+            @Override
+            public List<Task> allOfService(String serviceId) {
                 return tasks.stream()
                         .filter(task -> task.getServiceId().equals(serviceId))
                         .toList();

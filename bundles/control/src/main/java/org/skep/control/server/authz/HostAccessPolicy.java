@@ -18,6 +18,7 @@ import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
+import org.skep.protocol.PreStartStep;
 import org.skep.protocol.Privileges;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
@@ -72,6 +73,9 @@ public record HostAccessPolicy(View view) {
         ContainerSpec container = spec.getContainer();
         if (container.hasHost()) {
             return Optional.of("privileges, devices or namespaces of its hosts");
+        }
+        if (spec.getPreStartList().stream().anyMatch(PreStartStep::getPrivileged)) {
+            return Optional.of("a privileged pre-start step");
         }
         if (!restrictsOperators()) {
             return Optional.empty();

@@ -81,7 +81,7 @@ public record OlderLeaderCheck(View view, Principal caller) {
         if (request instanceof ExecCall exec) {
             // Check all tasks of the service, because the leader may resolve the name to a different task.
             Task task = TaskOperations.find(view, exec.getStart().getTaskId());
-            return Stream.concat(Stream.of(task), view.tasks().ofService(task.getServiceId()).stream())
+            return Stream.concat(Stream.of(task), view.tasks().allOfService(task.getServiceId()).stream())
                     .map(Task::getSpec);
         }
         return Stream.empty();

@@ -52,7 +52,7 @@ final class DownNodeLogWarner implements Consumer<Changes> {
 
     private Stream<Task> tasks(View view) {
         return Stream.concat(
-                selector.getServiceIdsList().stream().flatMap(service -> view.tasks().ofService(service).stream()),
+                selector.getServiceIdsList().stream().flatMap(service -> view.tasks().allOfService(service).stream()),
                 selector.getTaskIdsList().stream().flatMap(task -> view.tasks().get(task).stream()));
     }
 

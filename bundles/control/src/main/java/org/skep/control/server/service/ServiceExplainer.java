@@ -16,6 +16,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Placement;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -41,7 +42,7 @@ final class ServiceExplainer {
     ServiceExplainer(View view, Service service, Instant now) {
         this.view = view;
         this.service = service;
-        this.status = Standing.of(service, view.tasks().ofService(service.getId()), view.nodes()::get, now);
+        this.status = Standing.of(service, view.tasks().allOfService(service.getId()), view.nodes()::get, now);
         this.constraints =
                 Constraint.parseAll(service.getSpec().getTask().getPlacement().getConstraintsList());
     }
@@ -67,6 +68,7 @@ final class ServiceExplainer {
                 : describeMissingReplicas().map(this::ofService).stream();
         boolean isServing = !status.job()
                 && status.places().stream()
+                        .filter(slot -> !PreStartSteps.isStep(slot.task()))
                         .anyMatch(slot -> slot.task().getStatus().getState() == TaskState.RUNNING);
         Stream<Explanation> endpoints =
                 isServing ? Stream.of(ofService(new ServiceEndpointExplainer(view, service).lines())) : Stream.empty();
@@ -173,6 +175,9 @@ final class ServiceExplainer {
     private Optional<String> describeMissingReplicas() {
         if (status.idle()) {
             return Optional.of("no run is active; the job starts only on its schedule or with \"service run\"");
+        }
+        if (PreStartSteps.isBlocking(service)) {
+            return Optional.of("new tasks wait for " + PreStartSteps.describe(service));
         }
         long missingCount = status.total() - status.places().size();
         if (status.job()) {

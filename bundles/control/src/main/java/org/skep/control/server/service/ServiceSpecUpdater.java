@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.skep.protocol.HttpRoutes;
 import org.skep.protocol.ImageName;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateConfig.FailureAction;
@@ -25,6 +26,7 @@ public final class ServiceSpecUpdater {
         ManagedScaling.recordChange(changed, before, next);
         if (tasksDiffer(before.getSpec(), next)) {
             changed.setSpecVersion(before.getMeta().getVersion());
+            PreStartSteps.begin(changed);
         }
         if (!next.getReplicated().getResting()) {
             changed.clearReplicasBeforeStop();

@@ -136,7 +136,7 @@ public final class ServiceWatches {
         private Standing computeStatus(View view) {
             Service service =
                     view.services().get(serviceId).orElseThrow(() -> ControlErrors.notFound("service", serviceId));
-            return Standing.of(service, view.tasks().ofService(serviceId), view.nodes()::get, clock.instant());
+            return Standing.of(service, view.tasks().allOfService(serviceId), view.nodes()::get, clock.instant());
         }
 
         @Override

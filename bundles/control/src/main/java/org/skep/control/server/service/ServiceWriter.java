@@ -12,6 +12,7 @@ import org.skep.protocol.Endpoint;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.JobStatus;
 import org.skep.protocol.OnDemandJobs;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskState;
@@ -67,11 +68,12 @@ public record ServiceWriter(
             JobStatus.Builder status = JobStatus.newBuilder().setJobIteration(Version.getDefaultInstance());
             created.setJobStatus(OnDemandJobs.isOnDemand(spec) ? status : status.setLastExecution(now()));
         }
+        PreStartSteps.begin(created);
         tx.create(Revisions.record(tx, created.build(), by, 0));
         return stored(tx, id);
     }
 
-    /** An update without changes resumes a paused update, or runs a job again. */
+    /** An update without changes resumes a paused update, retries a failed pre-start step, or runs a job again. */
     public Service update(Transaction tx, Service service, ServiceSpec spec, Requester by) {
         if (ServiceSpecUpdater.onlyImageRenamed(service.getSpec(), spec)) {
             // The client compares image names and would keep sending this update. Store the name without replacing
@@ -113,6 +115,7 @@ public record ServiceWriter(
      * one.
      */
     private static void beginUpdate(Transaction tx, Service.Builder changed, Timestamp now) {
+        PreStartSteps.retry(changed);
         Service service = changed.clearUpdateStatus().build();
         // Jobs and stopped ("resting") services have no rolling updates.
         boolean hasRollingUpdates = !ServiceValidator.isJob(service.getSpec())
@@ -140,9 +143,21 @@ public record ServiceWriter(
                     .setMessage("manually requested rollback"));
         }
         ServiceSpecUpdater.apply(changed, ManagedScaling.keep(tx, service, spec), service);
+        PreStartSteps.retry(changed);
+        PreStartSteps.skipIfCompleted(changed);
         startNextJobIteration(changed);
         tx.update(Revisions.record(tx, changed.build(), by, target.getNumber()));
         return stored(tx, service.getId());
+    }
+
+    /** Cancels the pre-start steps of a service that a stack rollback has restored, if the steps completed before. */
+    public static void skipCompletedPreStart(Transaction tx, String id) {
+        Service service = stored(tx, id);
+        if (PreStartSteps.isUnfinished(service)) {
+            Service.Builder changed = service.toBuilder();
+            PreStartSteps.skipIfCompleted(changed);
+            tx.update(changed.build());
+        }
     }
 
     private void startNextJobIteration(Service.Builder job) {

@@ -92,7 +92,7 @@ public final class TaskOperations {
         }
         return view.services()
                 .named(reference.substring(0, dot))
-                .flatMap(service -> view.tasks().ofService(service.getId()).stream()
+                .flatMap(service -> view.tasks().allOfService(service.getId()).stream()
                         .filter(task -> TaskNames.of(task).equals(reference))
                         .min(TaskOrder.NEWEST_FIRST));
     }
@@ -102,7 +102,7 @@ public final class TaskOperations {
     }
 
     public List<Task> ofService(String serviceId) {
-        return sorted(store.view().tasks().ofService(serviceId));
+        return sorted(store.view().tasks().allOfService(serviceId));
     }
 
     public List<Task> onNode(String nodeId) {

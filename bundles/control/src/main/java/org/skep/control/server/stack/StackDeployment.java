@@ -225,7 +225,8 @@ public final class StackDeployment {
         if (existing.isPresent() && before.getModeCase() == resolved.getModeCase()) {
             boolean same = before.equals(resolved);
             boolean forNextExecution = isForNextExecution(before, resolved);
-            Service service = same
+            // Deploying the same files again retries a failed pre-start step.
+            Service service = same && !existing.get().getPreStart().getFailed()
                     ? existing.get()
                     : forNextExecution
                             ? ServiceWriter.replace(tx, existing.get(), resolved, by)

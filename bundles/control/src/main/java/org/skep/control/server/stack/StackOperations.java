@@ -169,6 +169,11 @@ public final class StackOperations {
             pruner.removeUnused(spec);
         }
         List<StackChange> changes = deployment.changes();
+        if (request.rollbackTo() != 0) {
+            changes.stream()
+                    .filter(StackChange::getRestarts)
+                    .forEach(change -> ServiceWriter.skipCompletedPreStart(tx, change.getId()));
+        }
         if (changes.stream().anyMatch(change -> change.getAction() != Action.NONE)) {
             StackSpec deployed = spec.toBuilder()
                     .clearKeptServices()

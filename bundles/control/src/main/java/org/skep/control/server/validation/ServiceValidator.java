@@ -6,7 +6,10 @@ import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.control.server.ErrorValues;
 import org.skep.protocol.Annotations;
+import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Driver;
+import org.skep.protocol.PreStartSpecs;
+import org.skep.protocol.PreStartStep;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
@@ -28,6 +31,7 @@ public final class ServiceValidator {
         checkTask(spec.getAnnotations(), spec.getTask());
         checkMode(spec);
         checkUpdates(spec);
+        checkPreStart(spec);
         PortValidator.check(spec.getEndpoint());
     }
 
@@ -54,6 +58,27 @@ public final class ServiceValidator {
         }
         if (task.getResourceReferencesCount() > 0) {
             throw notSupported("a reference to another object's resources", "");
+        }
+    }
+
+    private static void checkPreStart(ServiceSpec spec) {
+        TaskSpec task = spec.getTask();
+        if (isJob(spec) && task.getPreStartCount() > 0) {
+            throw SkepException.user(
+                    "INVALID_PRE_START", "jobs may not have pre-start steps", "run the steps in the job's command");
+        }
+        for (int i = 0; i < task.getPreStartCount(); i++) {
+            PreStartStep step = task.getPreStart(i);
+            String name = "pre-start step " + (i + 1);
+            if (step.getCommandCount() == 0 && step.getImage().isEmpty()) {
+                throw SkepException.user("INVALID_PRE_START", name + " has nothing to run", "specify a command");
+            }
+            try {
+                ContainerSpec container = PreStartSpecs.of(task, step).getContainer();
+                ContainerValidator.check(TaskTemplates.check(spec.getAnnotations(), container));
+            } catch (SkepException e) {
+                throw SkepException.user(e.code(), name + ": " + e.getMessage(), e.hint());
+            }
         }
     }
 

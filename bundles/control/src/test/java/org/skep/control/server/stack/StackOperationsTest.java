@@ -28,6 +28,7 @@ import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.PortConfig.PublishMode;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.ReplicatedJob;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -143,6 +144,59 @@ class StackOperationsTest {
         wrong.getNetworksBuilder(0).getDriverConfigBuilder().setName("nowhere");
 
         assertRefused("NO_SUCH_DRIVER", "shop_default: ", () -> deploy(wrong.build()));
+    }
+
+    private static StackSpec shopWithStep(String command, long replicas) {
+        ServiceSpec.Builder web = service("shop_web", spec -> {}).toBuilder();
+        web.getTaskBuilder().addPreStartBuilder().addCommand(command);
+        web.getReplicatedBuilder().setReplicas(replicas);
+        return shop("one", web.build());
+    }
+
+    /** Changes the stored service as the orchestrator does. */
+    private void changeWeb(Consumer<Service.Builder> change) {
+        Service.Builder web = web().toBuilder();
+        change.accept(web);
+        manager.store.write(tx -> tx.update(web.build()));
+    }
+
+    @Test
+    void preStartStepsRunForNewTasksButNotForScaling() {
+        deploy(shopWithStep("one", 1));
+        assertThat(PreStartSteps.isUnfinished(web())).isTrue();
+        changeWeb(PreStartSteps::completeStep);
+
+        deploy(shopWithStep("one", 2));
+        assertThat(PreStartSteps.isUnfinished(web())).isFalse();
+
+        deploy(shopWithStep("two", 2));
+        assertThat(PreStartSteps.isUnfinished(web())).isTrue();
+    }
+
+    @Test
+    void unchangedDeployRetriesFailedPreStartStep() {
+        deploy(shopWithStep("one", 1));
+        changeWeb(web -> web.getPreStartBuilder().setTaskId("t1").setFailed(true));
+
+        assertThat(deploy(shopWithStep("one", 1))).isEmpty();
+
+        assertThat(web().getPreStart().getStep()).isEqualTo(1);
+        assertThat(web().getPreStart().getFailed()).isFalse();
+        assertThat(web().getRevision()).isEqualTo(1);
+    }
+
+    @Test
+    void rollbackRunsOnlyPreStartStepsThatNeverCompleted() {
+        deploy(shopWithStep("one", 1));
+        changeWeb(PreStartSteps::completeStep);
+        deploy(shopWithStep("two", 1));
+
+        stacks.rollback("shop", 1, ANN, false);
+        assertThat(web().getSpec().getTask().getPreStart(0).getCommand(0)).isEqualTo("one");
+        assertThat(PreStartSteps.isUnfinished(web())).isFalse();
+
+        stacks.rollback("shop", 2, ANN, false);
+        assertThat(PreStartSteps.isUnfinished(web())).isTrue();
     }
 
     private static StackSpec autoscaledShop(long replicas) {

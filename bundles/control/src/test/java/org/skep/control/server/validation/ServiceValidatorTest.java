@@ -31,6 +31,19 @@ class ServiceValidatorTest {
     private static final Duration NEGATIVE =
             Duration.newBuilder().setSeconds(-1).build();
 
+    private static void step(ServiceSpec.Builder spec) {
+        spec.getTaskBuilder().addPreStartBuilder();
+    }
+
+    private static void relativeStep(ServiceSpec.Builder spec) {
+        spec.getTaskBuilder().addPreStartBuilder().addCommand("migrate").setDir("app");
+    }
+
+    private static void jobWithStep(ServiceSpec.Builder spec) {
+        spec.setGlobalJob(GlobalJob.getDefaultInstance());
+        spec.getTaskBuilder().addPreStartBuilder().addCommand("migrate");
+    }
+
     static Stream<Arguments> refused() {
         return Stream.of(
                 bad("no runtime", "INVALID_ARGUMENT", "no container", s -> s.getTaskBuilder()
@@ -57,6 +70,9 @@ class ServiceValidatorTest {
                 bad("restart condition", "INVALID_RESTART_POLICY", "condition", s -> s.getTaskBuilder()
                         .getRestartBuilder()
                         .setConditionValue(9)),
+                bad("empty step", "INVALID_PRE_START", "step 1 has nothing to run", ServiceValidatorTest::step),
+                bad("step directory", "INVALID_ARGUMENT", "step 1: working", ServiceValidatorTest::relativeStep),
+                bad("job with step", "INVALID_PRE_START", "jobs may not", ServiceValidatorTest::jobWithStep),
                 bad("too large", "TOO_LARGE", "262144", s -> container(s).addArgs("a".repeat(1 << 20))),
                 bad("update delay", "INVALID_UPDATE_CONFIG", "delay", s -> s.getUpdateBuilder()
                         .setDelay(NEGATIVE)),

@@ -15,6 +15,7 @@ import org.skep.docker.api.http.ReadHandlers;
 import org.skep.docker.json.TaskTree;
 import org.skep.docker.json.Tree;
 import org.skep.protocol.ContainerStatus;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
@@ -59,6 +60,8 @@ public record TaskEndpoints(Control control, ReadHandlers reads, JsonCache<Task>
                 filters.get("node"), reference -> control.nodes().get(reference).getId());
         Set<String> currentSpecs = filters.get("_up-to-date").isEmpty() ? Set.of() : currentSpecKeys();
         List<Task> tasks = tasks(serviceIds, nodeIds).stream()
+                // Docker clients would count the task of a pre-start step as a replica.
+                .filter(task -> !PreStartSteps.isStep(task))
                 .filter(task -> filters.values().isEmpty()
                         || (serviceIds.isEmpty() || serviceIds.contains(task.getServiceId()))
                                 && (nodeIds.isEmpty() || nodeIds.contains(task.getNodeId()))

@@ -99,6 +99,11 @@ class RemoteTaskHandlerTest {
             }
 
             @Override
+            public List<Task> allOfService(String serviceId) {
+                return list();
+            }
+
+            @Override
             public List<Task> onNode(String nodeId) {
                 return list();
             }

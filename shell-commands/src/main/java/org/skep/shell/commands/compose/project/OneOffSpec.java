@@ -78,6 +78,7 @@ public record OneOffSpec(
         volumes.forEach(
                 volume -> putMount(spec.getTaskBuilder().getContainerBuilder(), parseMount(volume, project, session)));
         ports.forEach(port -> endpoint.addAllPorts(parsePorts(port)));
+        spec.getTaskBuilder().clearPreStart();
         spec.getTaskBuilder().getRestartBuilder().setCondition(RestartPolicy.RestartCondition.NONE);
         // Remove the aliases, so that the service's DNS name does not resolve to the one-off container.
         spec.getTaskBuilder().getNetworksBuilderList().forEach(network -> network.clearAliases());

@@ -7,8 +7,10 @@ import java.util.function.Function;
 import org.skep.api.command.Session;
 import org.skep.control.Logs;
 import org.skep.protocol.LogContext;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskNames;
 import org.skep.shell.commands.log.LogPrinter;
 
 /** Prints the logs of a project's tasks, with Docker Compose's {@code SERVICE-1 |} prefix. */
@@ -51,7 +53,8 @@ public final class ProjectLogs {
     private String prefix(LogContext context) {
         if (!namesByTaskId.containsKey(context.getTaskId())) {
             for (Task task : projectServices.tasks()) {
-                namesByTaskId.put(task.getId(), projectServices.name(task) + "-" + task.getSlot());
+                String suffix = PreStartSteps.isStep(task) ? TaskNames.place(task) : Long.toString(task.getSlot());
+                namesByTaskId.put(task.getId(), projectServices.name(task) + "-" + suffix);
             }
         }
         String name = namesByTaskId.computeIfAbsent(context.getTaskId(), taskId -> taskId);

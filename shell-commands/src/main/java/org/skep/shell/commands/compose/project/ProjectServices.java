@@ -19,6 +19,7 @@ import org.skep.control.Stacks;
 import org.skep.control.standing.TaskStatuses;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.Protocol;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
@@ -111,6 +112,7 @@ public record ProjectServices(Control control, String project) {
     static List<Task> newestTasks(List<Task> tasks) {
         Map<Long, Task> tasksBySlot = new TreeMap<>();
         tasks.stream()
+                .filter(task -> !PreStartSteps.isStep(task))
                 .sorted(Comparator.comparing(
                         task -> Times.instant(task.getMeta().getCreatedAt())))
                 .forEach(task -> tasksBySlot.put(task.getSlot(), task));

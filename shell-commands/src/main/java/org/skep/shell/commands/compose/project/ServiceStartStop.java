@@ -65,7 +65,7 @@ record ServiceStartStop(Control control, InstantSource clock, Session session) {
         }
         DownNodes down = new DownNodes(control);
         for (Service service : services) {
-            List<Task> tasksOnDownNodes = control.tasks().ofService(service.getId()).stream()
+            List<Task> tasksOnDownNodes = control.tasks().allOfService(service.getId()).stream()
                     .filter(task -> TaskStatuses.isLive(task) && down.contains(task.getNodeId()))
                     .toList();
             down.warn(tasksOnDownNodes, session);
@@ -139,7 +139,7 @@ record ServiceStartStop(Control control, InstantSource clock, Session session) {
 
     boolean hasLiveTasks(Service service) {
         DownNodes down = new DownNodes(control);
-        return control.tasks().ofService(service.getId()).stream()
+        return control.tasks().allOfService(service.getId()).stream()
                 .anyMatch(task -> TaskStatuses.isLive(task) && !down.contains(task.getNodeId()));
     }
 }

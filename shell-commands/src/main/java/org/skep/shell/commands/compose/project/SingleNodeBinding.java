@@ -12,6 +12,7 @@ import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.PortConfig;
+import org.skep.protocol.PreStartStep;
 import org.skep.protocol.ReplicatedService;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.ServiceSpec;
@@ -87,10 +88,12 @@ record SingleNodeBinding(String nodeId) {
             task.setRestart(NO_RESTART);
         }
         // Escape template braces, because Docker Compose has no templates and passes values to the container unchanged.
-        List<String> variables = task.getContainer().getEnvList().stream()
-                .map(TaskTemplates::escapeVariable)
-                .toList();
+        List<String> variables = escape(task.getContainer().getEnvList());
         task.getContainerBuilder().clearEnv().addAllEnv(variables);
+        for (PreStartStep.Builder step : task.getPreStartBuilderList()) {
+            List<String> stepVariables = escape(step.getEnvList());
+            step.clearEnv().addAllEnv(stepVariables);
+        }
         // Tools use these labels to find the containers of a project.
         task.getContainerBuilder().putLabels(ContainerLabels.PROJECT, project).putLabels(SERVICE_LABEL, name);
         spec.getEndpointBuilder()
@@ -102,6 +105,10 @@ record SingleNodeBinding(String nodeId) {
                     .forEach(network -> network.addAliases(service.containerName()));
         }
         return service.withSpec(spec.build());
+    }
+
+    private static List<String> escape(List<String> variables) {
+        return variables.stream().map(TaskTemplates::escapeVariable).toList();
     }
 
     /** Compose has no jobs or global services, so they become replicated services. */

@@ -1,0 +1,172 @@
+package org.skep.orchestrator.update;
+
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.skep.orchestrator.TaskFactory;
+import org.skep.orchestrator.TaskStates;
+import org.skep.protocol.PreStartSteps;
+import org.skep.protocol.Service;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.UpdateConfig.FailureAction;
+import org.skep.protocol.UpdateStatus.UpdateState;
+import org.skep.store.Change;
+import org.skep.store.Store;
+import org.skep.store.Transaction;
+import org.skep.store.View;
+import org.skep.store.loop.Batches;
+import org.skep.store.loop.Reconciler;
+import org.skep.store.loop.Timers;
+
+/**
+ * Runs the pre-start steps of services, one task at a time. A step's task is created, and its result is recorded, in
+ * one transaction with the service's progress. A leader change therefore neither repeats nor skips a step.
+ */
+public final class PreStartReconciler implements Reconciler {
+
+    /** The usual number of changes for one service: the service, a stopped or removed task, and a new task. */
+    private static final int CHANGES_PER_SERVICE = 3;
+
+    private final Store store;
+    /** The IDs of the services whose steps are running. A change of a node or a volume can displace their tasks. */
+    private final Set<String> running = new HashSet<>();
+
+    private Timers timers;
+
+    public PreStartReconciler(Store store) {
+        this.store = store;
+    }
+
+    @Override
+    public void attach(Timers clock) {
+        timers = clock;
+    }
+
+    @Override
+    public void resync(View view) throws InterruptedException {
+        running.clear();
+        Set<String> serviceIds = new LinkedHashSet<>();
+        for (Service service : view.services().all()) {
+            if (service.hasPreStart()) {
+                serviceIds.add(service.getId());
+            }
+        }
+        reconcile(serviceIds);
+    }
+
+    @Override
+    public void changed(View view, List<Change> changes) throws InterruptedException {
+        Set<String> serviceIds = new LinkedHashSet<>();
+        for (Change change : changes) {
+            Object object = change.deleted() ? change.before() : change.after();
+            if (object instanceof Service service) {
+                if (service.hasPreStart()) {
+                    serviceIds.add(service.getId());
+                }
+            } else if (object instanceof Task task) {
+                if (PreStartSteps.isStep(task)) {
+                    serviceIds.add(task.getServiceId());
+                }
+            } else {
+                serviceIds.addAll(running);
+            }
+        }
+        reconcile(serviceIds);
+    }
+
+    private void reconcile(Set<String> serviceIds) throws InterruptedException {
+        Batches.update(store, List.copyOf(serviceIds), id -> CHANGES_PER_SERVICE, this::reconcileService);
+        View view = store.view();
+        for (String id : serviceIds) {
+            if (view.services().get(id).filter(PreStartReconciler::mustRunStep).isPresent()) {
+                running.add(id);
+            } else {
+                running.remove(id);
+            }
+        }
+    }
+
+    private static boolean mustRunStep(Service service) {
+        return PreStartSteps.isBlocking(service) && !service.getPreStart().getFailed();
+    }
+
+    /** Makes one transition. The stored change triggers the next transition. */
+    private void reconcileService(Transaction tx, String serviceId) {
+        Service service = tx.services().get(serviceId).orElse(null);
+        if (service == null) {
+            // The service reconciler removes the tasks.
+            return;
+        }
+        boolean mustRun = mustRunStep(service);
+        Task current = null;
+        for (Task task : List.copyOf(tx.tasks().preStartOf(serviceId))) {
+            if (!TaskStates.isActive(task)) {
+                continue;
+            }
+            if (mustRun && task.getId().equals(service.getPreStart().getTaskId())) {
+                current = task;
+            } else {
+                setDesiredState(tx, task, TaskState.SHUTDOWN);
+            }
+        }
+        if (current != null) {
+            checkTask(tx, service, current);
+        } else if (mustRun) {
+            startStep(tx, service);
+        }
+    }
+
+    private void startStep(Transaction tx, Service service) {
+        List<Task> earlier = List.copyOf(tx.tasks().preStartOf(service.getId()));
+        // Two migrations must not run at the same time.
+        if (!earlier.stream().allMatch(old -> TaskStates.hasReleasedSlot(old, tx))) {
+            return;
+        }
+        Task task = TaskFactory.newPreStartTask(service, tx, timers.now());
+        // Keep only the tasks of the preceding steps, so that each step has at most one task.
+        for (Task old : earlier) {
+            if (old.getPreStartStep() >= task.getPreStartStep() && !TaskStates.isMarkedForRemoval(old)) {
+                setDesiredState(tx, old, TaskState.REMOVE);
+            }
+        }
+        tx.create(task);
+        Service.Builder changed = service.toBuilder();
+        changed.getPreStartBuilder().setTaskId(task.getId());
+        tx.update(changed.build());
+    }
+
+    private void checkTask(Transaction tx, Service service, Task task) {
+        if (TaskStates.exitedOnItsOwn(task)) {
+            setDesiredState(tx, task, TaskState.SHUTDOWN);
+            tx.update(TaskStates.hasFailed(task) ? failed(tx, service, task) : completed(service));
+        } else if (TaskStates.hasEnded(task) || TaskStates.isDisplaced(task, tx)) {
+            // The step was interrupted, and runs again when this task has stopped.
+            setDesiredState(tx, task, TaskState.SHUTDOWN);
+        }
+    }
+
+    private static Service completed(Service service) {
+        Service.Builder changed = service.toBuilder();
+        PreStartSteps.completeStep(changed);
+        return changed.build();
+    }
+
+    /** The failure action {@code continue} also pauses, because the new tasks depend on the step. */
+    private Service failed(Transaction tx, Service service, Task task) {
+        boolean rollBack = service.getSpec().getUpdate().getFailureAction() == FailureAction.ROLLBACK
+                && service.getUpdateStatus().getState() == UpdateState.UPDATING
+                && service.hasPreviousSpec();
+        if (rollBack) {
+            return UpdateSupervisor.rolledBack(tx, service, task, timers.now());
+        }
+        Service.Builder changed = service.toBuilder();
+        changed.getPreStartBuilder().setFailed(true);
+        return UpdateStates.pausedByPreStart(changed.build(), task, timers.now());
+    }
+
+    private static void setDesiredState(Transaction tx, Task task, TaskState state) {
+        tx.update(task.toBuilder().setDesiredState(state).build());
+    }
+}
