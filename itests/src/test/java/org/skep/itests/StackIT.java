@@ -129,6 +129,38 @@ class StackIT {
                 .contains("shop_web 1/1", "shop_migrate 0/1");
     }
 
+    private void writeMigration(String script) throws IOException {
+        writeFile("compose.yaml", """
+                services:
+                  web:
+                    image: any
+                    command: sleep 1000
+                    network_mode: host
+                    pre_start: [{command: [sh, -c, "SCRIPT"]}]
+                    deploy: {replicas: 2, update_config: {monitor: 100ms}}
+                """.replace("SCRIPT", script));
+    }
+
+    @Test
+    void failedMigrationLeavesOldTasksRunning() throws IOException {
+        Path runs = project.resolve("runs");
+        String file = project.resolve("compose.yaml").toString();
+        writeMigration("echo first >> " + runs);
+        deploy();
+        String first = tasks();
+        assertThat(first.lines()).hasSize(2);
+
+        writeMigration("echo no such column; exit 3");
+        var failed = node.skep("stack", "deploy", "-c", file, "shop").expect(1);
+        assertThat(failed.err()).contains("pre-start step 1 failed", "| no such column");
+        assertThat(tasks()).isEqualTo(first);
+        assertThat(node.skep("service", "ps", "shop_web").expectSuccess()).contains("shop_web.pre-start-1");
+
+        node.skep("stack", "rollback", "shop").expectSuccess();
+        assertThat(tasks()).isEqualTo(first);
+        assertThat(Files.readAllLines(runs)).containsExactly("first");
+    }
+
     @Test
     void invalidStackChangesNothing() {
         byte[] wrong = COMPOSE.replace("image: any", "image: any\n    port: 80").getBytes(StandardCharsets.UTF_8);

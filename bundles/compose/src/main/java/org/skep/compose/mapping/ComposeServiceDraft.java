@@ -29,6 +29,7 @@ import org.skep.protocol.Mount;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.Placement;
 import org.skep.protocol.PortConfig;
+import org.skep.protocol.PreStartStep;
 import org.skep.protocol.ReplicatedJob;
 import org.skep.protocol.ReplicatedService;
 import org.skep.protocol.ResourceRequirements;
@@ -78,6 +79,7 @@ final class ComposeServiceDraft {
 
     private final Set<String> hostPortRanges = new LinkedHashSet<>();
     private Optional<ValuePath> hostnamePosition = Optional.empty();
+    private Optional<ValuePath> preStartPosition = Optional.empty();
     private String predefinedNetwork = "";
     private String image = "";
 
@@ -199,6 +201,11 @@ final class ComposeServiceDraft {
                 .read(path, MAX_ENV_FILE_SIZE, where)
                 .map(content -> EnvFileParser.read(origin, content, raw, earlier, where.problems()))
                 .orElse(Map.of());
+    }
+
+    void addPreStartStep(PreStartStep step, ValuePath where) {
+        task().addPreStart(step);
+        preStartPosition = Optional.of(where);
     }
 
     void addMount(Mount mount) {
@@ -329,6 +336,7 @@ final class ComposeServiceDraft {
             }
         });
         setMode(where);
+        preStartPosition.ifPresent(this::dropPreStartOfJob);
         if (defaultsToJob && !task().hasRestart()) {
             task().setRestart(ServiceDefaults.RESTART.toBuilder().setCondition(RestartCondition.NONE));
         }
@@ -403,6 +411,14 @@ final class ComposeServiceDraft {
         }
         if (replicas.isPresent() && (mode == Mode.GLOBAL || mode == Mode.GLOBAL_JOB)) {
             where.error("replicas cannot be set for a global service, which runs one task on each node");
+        }
+    }
+
+    /** Only a stack has jobs. With {@code compose}, a job becomes a replicated service. */
+    private void dropPreStartOfJob(ValuePath where) {
+        if (project.dialect() == Dialect.STACK && (spec.hasReplicatedJob() || spec.hasGlobalJob())) {
+            where.warn("this key has no effect on a job: run the steps in the job's command instead");
+            task().clearPreStart();
         }
     }
 

@@ -21,7 +21,7 @@ import org.skep.protocol.value.ValueException;
 /** The table of all service keys. */
 final class ServiceKeys {
 
-    private static final String NO_HOOKS = "lifecycle hooks are not supported";
+    private static final String NO_HOOKS = "`pre_start` is the only supported lifecycle hook";
 
     private static final class DependencyDraft {
         private Condition condition = Condition.SERVICE_STARTED;
@@ -81,8 +81,8 @@ final class ServiceKeys {
             SchemaKey.ignored("attach", "Ignored."),
             SchemaKey.ignored("develop", "Ignored. Only `docker compose watch` uses it."),
             SchemaKey.unsupported("annotations", "use `labels` instead"),
+            PreStartKeys.KEY,
             SchemaKey.unsupported("post_start", NO_HOOKS),
-            SchemaKey.unsupported("pre_start", NO_HOOKS),
             SchemaKey.unsupported("pre_stop", NO_HOOKS),
             SchemaKey.unsupported("models", "services can run only images"),
             SchemaKey.rejected("provider", "services can run only images"),
