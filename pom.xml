@@ -97,6 +97,7 @@
     <docker-java.version>3.7.1</docker-java.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <jackson.version>2.23.1</jackson.version>
+    <acme4j.version>4.0.0</acme4j.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <commons-compress.version>1.28.0</commons-compress.version>
@@ -526,6 +527,17 @@
         <groupId>com.github.docker-java</groupId>
         <artifactId>docker-java-transport-zerodep</artifactId>
         <version>${docker-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.shredzone.acme4j</groupId>
+        <artifactId>acme4j-client</artifactId>
+        <version>${acme4j.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.cronutils</groupId>

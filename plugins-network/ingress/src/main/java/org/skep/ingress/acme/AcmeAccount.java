@@ -1,6 +1,8 @@
 package org.skep.ingress.acme;
 
 import java.util.Optional;
+import org.shredzone.acme4j.toolbox.AcmeUtils;
+import org.shredzone.acme4j.toolbox.JoseUtils;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.SwarmView;
 import org.skep.ingress.certificate.StoredKey;
@@ -21,6 +23,7 @@ public record AcmeAccount(StoredKey key, String thumbprint) {
 
     static AcmeAccount create() {
         StoredKey key = StoredKey.generate();
-        return new AcmeAccount(key, new JwsSigner(key.toKeyPair()).thumbprint());
+        byte[] thumbprint = JoseUtils.thumbprint(key.toKeyPair().getPublic());
+        return new AcmeAccount(key, AcmeUtils.base64UrlEncode(thumbprint));
     }
 }

@@ -1,63 +1,62 @@
 package org.skep.ingress.acme;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.security.GeneralSecurityException;
+import java.net.URI;
 import java.security.KeyPair;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
-import org.bouncycastle.asn1.x500.RDN;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.Extensions;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.cert.X509CertificateHolder;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
-import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
+import org.shredzone.acme4j.Account;
+import org.shredzone.acme4j.AccountBuilder;
+import org.shredzone.acme4j.Authorization;
+import org.shredzone.acme4j.Certificate;
+import org.shredzone.acme4j.Login;
+import org.shredzone.acme4j.Order;
+import org.shredzone.acme4j.OrderBuilder;
+import org.shredzone.acme4j.Problem;
+import org.shredzone.acme4j.RenewalInfo;
+import org.shredzone.acme4j.Session;
+import org.shredzone.acme4j.Status;
+import org.shredzone.acme4j.challenge.Http01Challenge;
+import org.shredzone.acme4j.connector.Resource;
+import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.exception.AcmeNetworkException;
+import org.shredzone.acme4j.exception.AcmeProtocolException;
+import org.shredzone.acme4j.exception.AcmeServerException;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.certificate.Pem;
 
-/** A client for orders with one host name and the HTTP-01 challenge. No method waits for the CA to make progress. */
+/**
+ * Performs the steps of orders with one host name and the HTTP-01 challenge, using acme4j. No method waits for the CA
+ * to make progress.
+ */
 final class AcmeClient {
 
-    private static final int MAX_NONCE_ATTEMPTS = 10;
-    private static final String BAD_NONCE = "urn:ietf:params:acme:error:badNonce";
-
     private final AcmeServer server;
+    private final KeyPair accountKey;
     private final AcmeTransport transport;
-    private final JwsSigner signer;
-    private final JsonNode directory;
-    private Optional<String> accountUrl = Optional.empty();
-    private String nonce = "";
+    private final Session session;
+    private Optional<Login> login = Optional.empty();
 
-    /** The state of an order. A URL that the order does not have yet is an empty string. */
-    record OrderState(
-            String status, String authorizationUrl, String finalizeUrl, String certificateUrl, String error) {}
+    /** An order, as the CA last reported it. */
+    record OrderState(Status status, Order order) {}
 
     /** The period in which the CA suggests a renewal. */
     record RenewalWindow(Instant start, Instant end, String retryAfter) {}
 
-    /** Reads the server's directory. */
+    @FunctionalInterface
+    private interface Step<T> {
+        T run() throws AcmeException, IOException;
+    }
+
     AcmeClient(AcmeServer server, AcmeAccount account) throws IOException {
         this.server = server;
+        accountKey = account.key().toKeyPair();
         transport = new AcmeTransport(server);
-        signer = new JwsSigner(account.key().toKeyPair());
-        directory =
-                transport.send("GET", server.directory(), "").requireSuccess().json();
-        if (!directory.hasNonNull("newOrder")) {
-            throw new AcmeException(server.directory() + " is not an ACME directory");
-        }
+        session = new Session(URI.create(server.directory()), transport);
     }
 
     AcmeServer server() {
@@ -69,158 +68,151 @@ final class AcmeClient {
      *
      * @param replaced the certificate that the order renews. An order that names it is exempt from rate limits.
      */
-    String createOrder(String host, Optional<HostCertificate> replaced) throws IOException, GeneralSecurityException {
-        String url = endpoint("newOrder");
-        List<Map<String, String>> identifiers = List.of(Map.of("type", "dns", "value", host));
-        Optional<String> replacedId = replaced.isPresent() ? renewalId(replaced.get()) : Optional.empty();
-        if (replacedId.isPresent()) {
+    String createOrder(String host, Optional<HostCertificate> replaced) throws IOException, CertificateException {
+        if (replaced.isPresent() && hasRenewalInfo()) {
+            X509Certificate leaf = leaf(replaced.get());
             try {
-                return post(url, Map.of("identifiers", identifiers, "replaces", replacedId.get()))
-                        .location();
-            } catch (AcmeException e) {
+                return run(() -> submit(login().newOrder().domain(host).replaces(leaf)));
+            } catch (CaException e) {
                 // The CA rejects "replaces" if an earlier order has named the same certificate.
                 if (e.temporary()) {
                     throw e;
                 }
             }
         }
-        return post(url, Map.of("identifiers", identifiers)).location();
+        return run(() -> submit(login().newOrder().domain(host)));
     }
 
-    OrderState readOrder(String url) throws IOException, GeneralSecurityException {
-        JsonNode order = read(url).json();
-        return new OrderState(
-                order.path("status").asText(),
-                order.path("authorizations").path(0).asText(),
-                order.path("finalize").asText(),
-                order.path("certificate").asText(),
-                order.path("error").path("detail").asText());
+    private static String submit(OrderBuilder order) throws AcmeException {
+        return order.create().getLocation().toString();
     }
 
-    void requestValidation(OrderState order) throws IOException, GeneralSecurityException {
-        JsonNode challenge = readChallenge(order);
-        if (challenge.path("status").asText().equals("pending")) {
-            post(challenge.path("url").asText(), Map.of());
-        }
+    OrderState readOrder(String url) throws IOException {
+        return run(() -> {
+            Order order = login().bindOrder(URI.create(url).toURL());
+            order.fetch();
+            return new OrderState(order.getStatus(), order);
+        });
+    }
+
+    void requestValidation(OrderState state) throws IOException {
+        run(() -> {
+            Http01Challenge challenge = readChallenge(state.order());
+            if (challenge.getStatus() == Status.PENDING) {
+                challenge.trigger();
+            }
+            return null;
+        });
     }
 
     /** Returns why an order is invalid. */
-    String readFailure(OrderState order) throws IOException, GeneralSecurityException {
-        String detail = readChallenge(order).path("error").path("detail").asText();
-        if (!detail.isEmpty()) {
-            return detail;
-        }
-        return order.error().isEmpty() ? "the order is " + order.status() : order.error();
+    String readFailure(OrderState state) throws IOException {
+        Order order = state.order();
+        return run(() -> {
+            Optional<Problem> problem = readChallenge(order).getError().or(order::getError);
+            return problem.map(Problem::toString).orElse("the order has the status " + state.status());
+        });
     }
 
-    private JsonNode readChallenge(OrderState order) throws IOException, GeneralSecurityException {
-        for (JsonNode challenge : read(order.authorizationUrl()).json().path("challenges")) {
-            if (challenge.path("type").asText().equals("http-01")) {
-                return challenge;
+    private static Http01Challenge readChallenge(Order order) throws AcmeException, CaException {
+        for (Authorization authorization : order.getAuthorizations()) {
+            authorization.fetch();
+            Optional<Http01Challenge> challenge = authorization.findChallenge(Http01Challenge.class);
+            if (challenge.isPresent()) {
+                return challenge.get();
             }
         }
-        throw new AcmeException("the CA offers no HTTP-01 challenge");
+        throw new CaException("the CA offers no HTTP-01 challenge");
     }
 
-    void finalizeOrder(OrderState order, String host, KeyPair key) throws IOException, GeneralSecurityException {
-        GeneralNames names = new GeneralNames(new GeneralName(GeneralName.dNSName, host));
-        Extensions extensions = new Extensions(Extension.create(Extension.subjectAlternativeName, true, names));
-        try {
-            byte[] request = new JcaPKCS10CertificationRequestBuilder(new X500Name(new RDN[0]), key.getPublic())
-                    .addAttribute(PKCSObjectIdentifiers.pkcs_9_at_extensionRequest, extensions)
-                    .build(new JcaContentSignerBuilder("SHA256withECDSA").build(key.getPrivate()))
-                    .getEncoded();
-            post(order.finalizeUrl(), Map.of("csr", JwsSigner.base64Url(request)));
-        } catch (OperatorCreationException e) {
-            throw new GeneralSecurityException("cannot sign the certificate request", e);
-        }
+    void finalizeOrder(OrderState state, KeyPair key) throws IOException {
+        run(() -> {
+            state.order().execute(key);
+            return null;
+        });
     }
 
-    List<X509Certificate> download(OrderState order) throws IOException, GeneralSecurityException {
-        return Pem.certificates(read(order.certificateUrl()).body());
+    /** Returns at least one certificate. */
+    List<X509Certificate> download(OrderState state) throws IOException {
+        return run(() -> {
+            Certificate certificate = state.order().getCertificate();
+            certificate.download();
+            if (certificate.getCertificateChain().isEmpty()) {
+                throw new CaException("the CA sent no certificate");
+            }
+            return certificate.getCertificateChain();
+        });
     }
 
     /** Returns empty if the CA has no renewal information. */
-    Optional<RenewalWindow> readRenewalWindow(HostCertificate certificate)
-            throws IOException, GeneralSecurityException {
-        Optional<String> id = renewalId(certificate);
-        if (id.isEmpty()) {
+    Optional<RenewalWindow> readRenewalWindow(HostCertificate certificate) throws IOException, CertificateException {
+        if (!hasRenewalInfo()) {
             return Optional.empty();
         }
-        String url = endpoint("renewalInfo").replaceFirst("/$", "") + "/" + id.get();
-        AcmeTransport.Response response = transport.send("GET", url, "").requireSuccess();
-        JsonNode window = response.json().path("suggestedWindow");
-        try {
-            Instant start = OffsetDateTime.parse(window.path("start").asText()).toInstant();
-            Instant end = OffsetDateTime.parse(window.path("end").asText()).toInstant();
-            return Optional.of(new RenewalWindow(start, end, response.retryAfter()))
-                    .filter(valid -> end.isAfter(start));
-        } catch (DateTimeParseException e) {
-            throw new IOException("the CA's renewal information has an invalid time", e);
+        X509Certificate leaf = leaf(certificate);
+        RenewalWindow window = run(() -> {
+            RenewalInfo info = login().bindRenewalInfo(leaf);
+            info.fetch();
+            Instant start = info.getSuggestedWindowStart();
+            return new RenewalWindow(start, info.getSuggestedWindowEnd(), transport.lastRetryAfter());
+        });
+        return window.end().isAfter(window.start()) ? Optional.of(window) : Optional.empty();
+    }
+
+    private boolean hasRenewalInfo() throws IOException {
+        return run(() -> session.resourceUrlOptional(Resource.RENEWAL_INFO).isPresent());
+    }
+
+    private static X509Certificate leaf(HostCertificate certificate) throws CertificateException {
+        return Pem.certificates(certificate.chain()).get(0);
+    }
+
+    private Login login() throws AcmeException {
+        if (login.isEmpty()) {
+            login = Optional.of(register());
         }
-    }
-
-    /** Returns the certificate's identifier for renewal information, if the CA supports renewal information. */
-    private Optional<String> renewalId(HostCertificate certificate) throws IOException, GeneralSecurityException {
-        if (!directory.hasNonNull("renewalInfo")) {
-            return Optional.empty();
-        }
-        X509Certificate leaf = Pem.certificates(certificate.chain()).get(0);
-        Extensions extensions = new X509CertificateHolder(leaf.getEncoded()).getExtensions();
-        String serial = JwsSigner.base64Url(leaf.getSerialNumber().toByteArray());
-        return Optional.ofNullable(AuthorityKeyIdentifier.fromExtensions(extensions))
-                .map(AuthorityKeyIdentifier::getKeyIdentifierOctets)
-                .map(keyId -> JwsSigner.base64Url(keyId) + "." + serial);
-    }
-
-    private String endpoint(String name) {
-        return directory.path(name).asText();
-    }
-
-    private AcmeTransport.Response read(String url) throws IOException, GeneralSecurityException {
-        register();
-        return send(url, Optional.empty());
-    }
-
-    private AcmeTransport.Response post(String url, Map<String, ?> payload)
-            throws IOException, GeneralSecurityException {
-        register();
-        return send(url, Optional.of(payload));
+        return login.get();
     }
 
     /** Creates the account, or finds the account that the key already has. */
-    private void register() throws IOException, GeneralSecurityException {
-        if (accountUrl.isPresent()) {
-            return;
+    private Login register() throws AcmeException {
+        AccountBuilder builder = new AccountBuilder().useKeyPair(accountKey).agreeToTermsOfService();
+        List<URI> contacts = server.email().isEmpty() ? List.of() : List.of(URI.create("mailto:" + server.email()));
+        for (URI contact : contacts) {
+            builder.addContact(contact);
         }
-        String url = endpoint("newAccount");
-        List<String> contact = server.email().isEmpty() ? List.of() : List.of("mailto:" + server.email());
-        Map<String, Object> request = new HashMap<>(Map.of("termsOfServiceAgreed", true, "contact", contact));
         if (!server.eabId().isEmpty() && !server.eabKey().reveal().isEmpty()) {
-            request.put("externalAccountBinding", signer.externalAccountBinding(url, server.eabId(), server.eabKey()));
+            builder.withKeyIdentifier(server.eabId(), server.eabKey().reveal()).withMacAlgorithm("HS256");
         }
-        AcmeTransport.Response response = send(url, Optional.of(request));
-        accountUrl = Optional.of(response.location());
+        Login registered = builder.createLogin(session);
         // The request does not change the contact address of an existing account.
-        if (response.status() == HttpURLConnection.HTTP_OK && !contact.isEmpty()) {
-            send(response.location(), Optional.of(Map.of("contact", contact)));
+        if (transport.lastStatus() == HttpURLConnection.HTTP_OK && !contacts.isEmpty()) {
+            Account.EditableAccount account = registered.getAccount().modify();
+            account.getContacts().clear();
+            account.getContacts().addAll(contacts);
+            account.commit();
+        }
+        return registered;
+    }
+
+    /** Runs calls of acme4j, and converts their exceptions. */
+    private <T> T run(Step<T> step) throws IOException {
+        try {
+            return step.run();
+        } catch (AcmeNetworkException e) {
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
+        } catch (AcmeException | AcmeProtocolException | IllegalArgumentException | IllegalStateException e) {
+            // acme4j reports malformed responses and invalid settings with unchecked exceptions.
+            throw toCaException(e);
         }
     }
 
-    private AcmeTransport.Response send(String url, Optional<Map<String, ?>> payload)
-            throws IOException, GeneralSecurityException {
-        for (int attempt = 1; ; attempt++) {
-            if (nonce.isEmpty()) {
-                nonce = transport
-                        .send("HEAD", endpoint("newNonce"), "")
-                        .requireSuccess()
-                        .nonce();
-            }
-            AcmeTransport.Response response = transport.send("POST", url, signer.sign(url, nonce, accountUrl, payload));
-            nonce = response.nonce();
-            if (attempt == MAX_NONCE_ATTEMPTS || !response.problem("type").equals(BAD_NONCE)) {
-                return response.requireSuccess();
-            }
+    private CaException toCaException(Exception cause) {
+        int status = transport.lastStatus();
+        if (status < HttpURLConnection.HTTP_MULT_CHOICE) {
+            return new CaException("the ACME request failed: " + cause.getMessage());
         }
+        String detail = cause instanceof AcmeServerException ? ": " + cause.getMessage() : "";
+        return new CaException("the CA responded with status " + status + detail, status, transport.lastRetryAfter());
     }
 }

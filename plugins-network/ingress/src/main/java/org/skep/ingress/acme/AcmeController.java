@@ -146,7 +146,7 @@ public final class AcmeController implements Controller {
                         new CertificateStatus.Order(url, StoredKey.generate(), swarm.now(), false);
                 updateStatus(swarm, info, status -> status.withOrder(created));
             }
-        } catch (AcmeException e) {
+        } catch (CaException e) {
             Optional<Instant> retryAfter = RetryAfter.parse(e.retryAfter(), swarm.now(), MAX_RETRY_AFTER);
             recordFailure(swarm, info, e, retryAfter.orElse(Instant.EPOCH), e.temporary());
         } catch (IOException e) {
@@ -181,7 +181,7 @@ public final class AcmeController implements Controller {
             throws IOException, GeneralSecurityException, InterruptedException {
         AcmeClient.OrderState state = acme.readOrder(order.url());
         switch (state.status()) {
-            case "pending" -> {
+            case PENDING -> {
                 if (!order.validationRequested()) {
                     acme.requestValidation(state);
                     CertificateStatus.Order requested =
@@ -190,25 +190,25 @@ public final class AcmeController implements Controller {
                 }
                 schedulePoll(swarm, info, order);
             }
-            case "ready" -> {
-                acme.finalizeOrder(state, info.host(), order.key().toKeyPair());
+            case READY -> {
+                acme.finalizeOrder(state, order.key().toKeyPair());
                 schedulePoll(swarm, info, order);
             }
-            case "processing" -> schedulePoll(swarm, info, order);
-            case "valid" -> {
+            case PROCESSING -> schedulePoll(swarm, info, order);
+            case VALID -> {
                 PrivateKey key = order.key().toKeyPair().getPrivate();
                 store(swarm, info, HostCertificate.of(info.host(), info.issuer(), acme.download(state), key));
             }
-            default -> throw new AcmeException("the CA rejected the order: " + acme.readFailure(state));
+            default -> throw new CaException("the CA rejected the order: " + acme.readFailure(state));
         }
     }
 
     /** Polls less often the longer the order takes. */
-    private void schedulePoll(Swarm swarm, CertificateInfo info, CertificateStatus.Order order) throws AcmeException {
+    private void schedulePoll(Swarm swarm, CertificateInfo info, CertificateStatus.Order order) throws CaException {
         Instant now = swarm.now();
         Duration age = Duration.between(order.startedAt(), now);
         if (age.compareTo(ORDER_TIMEOUT) > 0) {
-            throw new AcmeException("the CA did not finish the order within " + ORDER_TIMEOUT.toMinutes() + " minutes");
+            throw new CaException("the CA did not finish the order within " + ORDER_TIMEOUT.toMinutes() + " minutes");
         }
         nextPolls.put(info.host(), later(now.plus(POLL_INTERVAL), now.plus(age.dividedBy(4))));
     }

@@ -1,78 +1,68 @@
 package org.skep.ingress.acme;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
 import java.net.URI;
-import java.net.URISyntaxException;
-import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
+import java.net.URL;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.nio.channels.UnresolvedAddressException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Optional;
-import javax.net.ssl.HttpsURLConnection;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
-import org.skep.api.file.IoReasons;
+import org.shredzone.acme4j.Session;
+import org.shredzone.acme4j.connector.Connection;
+import org.shredzone.acme4j.connector.DefaultConnection;
+import org.shredzone.acme4j.connector.HttpConnector;
+import org.shredzone.acme4j.connector.NetworkSettings;
+import org.shredzone.acme4j.provider.GenericAcmeProvider;
 import org.skep.api.swarm.SecretValue;
 import org.skep.ingress.Texts;
 import org.skep.ingress.certificate.Pem;
 
-/** Sends HTTP requests to an ACME server. Keeps no connection or thread between requests. */
-final class AcmeTransport {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
+/**
+ * Sends the HTTP requests of acme4j. Adds private root certificates and a timeout for the whole response, and records
+ * the status and {@code Retry-After}, which most exceptions of acme4j omit. Not thread-safe.
+ *
+ * <p>acme4j requires {@link HttpClient}, which Java 17 cannot close. The client's daemon threads end after this object
+ * has been garbage collected.
+ */
+final class AcmeTransport extends GenericAcmeProvider {
 
     /** One step of an order has several requests, and a controller's call must end within a minute. */
-    private static final int TIMEOUT_MILLIS = 8_000;
-
-    private static final int MAX_BODY_BYTES = 256 << 10;
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     private final String scheme;
-    private final Optional<SSLSocketFactory> sockets;
-
-    /** A response. A missing header is an empty string. */
-    record Response(int status, String location, String nonce, String retryAfter, String body) {
-
-        JsonNode json() throws IOException {
-            try {
-                return JSON.readTree(body);
-            } catch (IOException e) {
-                throw new IOException("the CA's response is not JSON", e);
-            }
-        }
-
-        Response requireSuccess() throws AcmeException {
-            if (status / 100 == 2) {
-                return this;
-            }
-            String detail = problem("detail");
-            String message = "the CA responded with status " + status + (detail.isEmpty() ? "" : ": " + detail);
-            throw new AcmeException(message, status, retryAfter);
-        }
-
-        /** Returns a member of the problem document, or an empty string. */
-        String problem(String member) {
-            try {
-                return json().path(member).asText();
-            } catch (IOException e) {
-                return "";
-            }
-        }
-    }
+    private final HttpClient client;
+    private int lastStatus;
+    private String lastRetryAfter = "";
 
     AcmeTransport(AcmeServer server) throws IOException {
         scheme = URI.create(server.directory()).getScheme();
+        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
         Optional<SecretValue> roots = server.trustedRoots();
-        sockets = roots.isPresent() ? Optional.of(trusting(roots.get())) : Optional.empty();
+        if (roots.isPresent()) {
+            builder.sslContext(trusting(roots.get()));
+        }
+        client = builder.connectTimeout(TIMEOUT).build();
     }
 
-    private static SSLSocketFactory trusting(SecretValue roots) throws IOException {
+    private static SSLContext trusting(SecretValue roots) throws IOException {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
@@ -83,71 +73,87 @@ final class AcmeTransport {
             trust.init(store);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, trust.getTrustManagers(), null);
-            return context.getSocketFactory();
+            return context;
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot use the secret of the setting acme-ca-secret: " + e.getMessage(), e);
         }
     }
 
-    /** @param body empty for a request without a body */
-    Response send(String method, String url, String body) throws IOException {
-        URI uri = parse(url);
-        HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
-        if (connection instanceof HttpsURLConnection tls) {
-            sockets.ifPresent(tls::setSSLSocketFactory);
+    /** Returns the status of the last request's response, or 0 if there was no response. */
+    int lastStatus() {
+        return lastStatus;
+    }
+
+    /** Returns the header {@code Retry-After} of the last request's response, or an empty string. */
+    String lastRetryAfter() {
+        return lastRetryAfter;
+    }
+
+    @Override
+    public HttpClient createHttpClient(NetworkSettings settings) {
+        return client;
+    }
+
+    @Override
+    public Connection connect(URI serverUri, NetworkSettings settings, HttpClient httpClient) {
+        return new BufferedConnection(createHttpConnector(settings, httpClient));
+    }
+
+    /** Reads each response completely, because the timeout of {@link DefaultConnection} ends with the headers. */
+    private final class BufferedConnection extends DefaultConnection {
+
+        BufferedConnection(HttpConnector connector) {
+            super(connector);
         }
+
+        @Override
+        protected void sendRequest(Session session, URL url, Consumer<HttpRequest.Builder> body) throws IOException {
+            lastStatus = 0;
+            lastRetryAfter = "";
+            // A URL in a response must not make the client drop TLS.
+            if (!scheme.equals(url.getProtocol())) {
+                throw new CaException("the CA sent the invalid URL " + Texts.quote(url.toString()));
+            }
+            HttpRequest.Builder request = httpConnector.createRequestBuilder(url);
+            body.accept(request);
+            HttpResponse<InputStream> response = send(request.build());
+            lastStatus = response.statusCode();
+            lastRetryAfter = response.headers().firstValue("Retry-After").orElse("");
+            lastResponse = response;
+        }
+    }
+
+    private HttpResponse<InputStream> send(HttpRequest request) throws IOException {
+        String failure = "cannot reach the CA at " + request.uri().getAuthority() + ": ";
+        Future<HttpResponse<InputStream>> response = client.sendAsync(request, head -> bufferedBody());
         try {
-            return exchange(connection, method, body);
-        } catch (IOException e) {
-            String reason = e instanceof UnknownHostException ? "the name does not resolve" : IoReasons.of(e);
-            throw new IOException("cannot reach the CA at " + uri.getAuthority() + ": " + reason, e);
+            return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw new IOException(failure + describe(e.getCause()), e);
+        } catch (TimeoutException e) {
+            throw new IOException(failure + "no response within " + TIMEOUT.toSeconds() + " s", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException(failure + "interrupted");
         } finally {
-            connection.disconnect();
+            response.cancel(true);
         }
     }
 
-    /** Requires the directory's scheme, so that a response cannot make the client read a file or drop TLS. */
-    private URI parse(String url) throws AcmeException {
-        try {
-            URI uri = new URI(url);
-            if (scheme.equals(uri.getScheme()) && uri.getHost() != null) {
-                return uri;
-            }
-        } catch (URISyntaxException e) {
-            // Reported below, like a URL with another scheme.
-        }
-        throw new AcmeException("the CA sent the invalid URL " + Texts.quote(url));
+    private static BodySubscriber<InputStream> bufferedBody() {
+        return BodySubscribers.<byte[], InputStream>mapping(BodySubscribers.ofByteArray(), ByteArrayInputStream::new);
     }
 
-    private static Response exchange(HttpURLConnection connection, String method, String body) throws IOException {
-        connection.setConnectTimeout(TIMEOUT_MILLIS);
-        connection.setReadTimeout(TIMEOUT_MILLIS);
-        connection.setInstanceFollowRedirects(false);
-        connection.setRequestMethod(method);
-        connection.setRequestProperty("User-Agent", "skep");
-        connection.setRequestProperty("Accept", "*/*");
-        connection.setRequestProperty("Connection", "close");
-        if (!body.isEmpty()) {
-            connection.setRequestProperty("Content-Type", "application/jose+json");
-            connection.setDoOutput(true);
-            try (OutputStream out = connection.getOutputStream()) {
-                out.write(body.getBytes(StandardCharsets.UTF_8));
+    /** The connection errors of {@link HttpClient} often have no message. */
+    private static String describe(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnresolvedAddressException) {
+                return "the name does not resolve";
             }
         }
-        int status = connection.getResponseCode();
-        boolean failed = status >= HttpURLConnection.HTTP_BAD_REQUEST;
-        try (InputStream in = failed ? connection.getErrorStream() : connection.getInputStream()) {
-            return new Response(
-                    status,
-                    header(connection, "Location"),
-                    header(connection, "Replay-Nonce"),
-                    header(connection, "Retry-After"),
-                    in == null ? "" : new String(in.readNBytes(MAX_BODY_BYTES), StandardCharsets.UTF_8));
+        if (failure.getMessage() != null) {
+            return failure.getMessage();
         }
-    }
-
-    private static String header(HttpURLConnection connection, String name) {
-        String value = connection.getHeaderField(name);
-        return value == null ? "" : value;
+        return failure instanceof ConnectException ? "cannot connect" : "the connection failed";
     }
 }

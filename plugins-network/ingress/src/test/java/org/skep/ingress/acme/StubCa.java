@@ -14,6 +14,7 @@ import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,10 +73,12 @@ final class StubCa implements AutoCloseable {
             JsonNode payload = JSON.readTree(decode(envelope.path("payload")));
             exchange.getResponseHeaders().set("Replay-Nonce", "nonce");
             exchange.getResponseHeaders().set("Location", url("order"));
+            // The client must not reuse a connection that the server closes at the same time.
+            exchange.getResponseHeaders().set("Connection", "close");
             if (down) {
-                respond(exchange, 503, Map.of("detail", "down for maintenance"));
+                respond(exchange, 503, problem("serverInternal", "down for maintenance"));
             } else if (exchange.getRequestMethod().equals("POST") && !nonceRejected.getAndSet(true)) {
-                respond(exchange, 400, Map.of("type", "urn:ietf:params:acme:error:badNonce"));
+                respond(exchange, 400, problem("badNonce", "the nonce has expired"));
             } else {
                 route(exchange, exchange.getRequestURI().getPath().split("/")[1], payload);
             }
@@ -105,7 +108,7 @@ final class StubCa implements AutoCloseable {
                 suggestedRenewal = Optional.empty();
                 respond(exchange, 200, order());
             }
-            case "certificate" -> send(exchange, 200, chain);
+            case "certificate" -> send(exchange, 200, "application/pem-certificate-chain", chain);
             default -> respondWithRenewalInfo(exchange);
         }
     }
@@ -122,7 +125,7 @@ final class StubCa implements AutoCloseable {
         orders.add(payload);
         if (rateLimited) {
             exchange.getResponseHeaders().set("Retry-After", "7200");
-            respond(exchange, 429, Map.of("detail", "too many certificates"));
+            respond(exchange, 429, problem("rateLimited", "too many certificates"));
         } else {
             status = "pending";
             respond(exchange, 201, order());
@@ -132,19 +135,30 @@ final class StubCa implements AutoCloseable {
     private Map<String, Object> order() {
         return Map.of(
                 "status", status,
+                "identifiers", List.of(Map.of("type", "dns", "value", HOST)),
                 "authorizations", List.of(url("authorization")),
                 "finalize", url("finalize"),
                 "certificate", url("certificate"));
     }
 
     private Map<String, Object> challenge() {
-        Map<String, String> error = status.equals("invalid") ? Map.of("detail", "connection refused") : Map.of();
-        return Map.of("type", "http-01", "url", url("challenge"), "status", status, "error", error);
+        Map<String, Object> challenge = new HashMap<>();
+        challenge.put("type", "http-01");
+        challenge.put("url", url("challenge"));
+        challenge.put("status", status);
+        if (status.equals("invalid")) {
+            challenge.put("error", problem("connection", "connection refused"));
+        }
+        return challenge;
+    }
+
+    private static Map<String, String> problem(String type, String detail) {
+        return Map.of("type", "urn:ietf:params:acme:error:" + type, "detail", detail);
     }
 
     private void respondWithRenewalInfo(HttpExchange exchange) throws IOException {
         if (suggestedRenewal.isEmpty()) {
-            respond(exchange, 404, Map.of());
+            respond(exchange, 404, problem("malformed", "no such certificate"));
             return;
         }
         Instant start = suggestedRenewal.get();
@@ -157,10 +171,12 @@ final class StubCa implements AutoCloseable {
     }
 
     private static void respond(HttpExchange exchange, int code, Map<String, ?> body) throws IOException {
-        send(exchange, code, JSON.writeValueAsString(body));
+        String type = code < 400 ? "application/json" : "application/problem+json";
+        send(exchange, code, type, JSON.writeValueAsString(body));
     }
 
-    private static void send(HttpExchange exchange, int code, String body) throws IOException {
+    private static void send(HttpExchange exchange, int code, String type, String body) throws IOException {
+        exchange.getResponseHeaders().set("Content-Type", type);
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(code, bytes.length);
         exchange.getResponseBody().write(bytes);

@@ -3,7 +3,7 @@ package org.skep.ingress.acme;
 import java.io.IOException;
 
 /** An error that the CA has reported. */
-final class AcmeException extends IOException {
+final class CaException extends IOException {
 
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int SERVER_ERROR = 500;
@@ -12,11 +12,11 @@ final class AcmeException extends IOException {
     private final String retryAfter;
 
     /** Creates the error of an order that cannot succeed. */
-    AcmeException(String message) {
+    CaException(String message) {
         this(message, 0, "");
     }
 
-    AcmeException(String message, int status, String retryAfter) {
+    CaException(String message, int status, String retryAfter) {
         super(message);
         this.status = status;
         this.retryAfter = retryAfter;
