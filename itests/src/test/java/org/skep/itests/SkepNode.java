@@ -27,6 +27,9 @@ final class SkepNode implements AutoCloseable {
 
     private static final int PORT_COUNT = 10_000;
 
+    /** A proxy that cannot exist keeps the daemon from reaching a public CA. Loopback addresses bypass the proxy. */
+    private static final String NO_INTERNET = "-Dhttps.proxyHost=no-internet.invalid";
+
     private final Distribution distribution;
     private final Path stateDir;
     private final List<String> options;
@@ -94,9 +97,10 @@ final class SkepNode implements AutoCloseable {
     void launch() {
         List<String> command = new ArrayList<>(List.of(distribution.skepd()));
         command.addAll(arguments());
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().merge("SKEPD_OPTS", NO_INTERNET, (inherited, own) -> inherited + " " + own);
         try {
-            process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
+            process = builder.redirectErrorStream(true)
                     .redirectOutput(consoleFile(++startCount).toFile())
                     .start();
         } catch (IOException e) {
