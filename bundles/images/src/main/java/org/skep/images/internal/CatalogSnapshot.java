@@ -100,6 +100,7 @@ final class CatalogSnapshot {
         List<String> services = uses(manifest).stream()
                 .filter(ImageUse::current)
                 .map(ImageUse::service)
+                .distinct()
                 .sorted()
                 .toList();
         return new SwarmImages.StoredImage(

@@ -2,9 +2,9 @@ package org.skep.images.internal;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.runtime.SwarmImageName;
+import org.skep.protocol.PreStartStep;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Revision;
@@ -21,18 +21,22 @@ record ImageUse(SwarmImageName image, String service, boolean current) {
     static List<ImageUse> all(View view) {
         List<ImageUse> uses = new ArrayList<>();
         for (Service service : view.services().all()) {
-            of(service.getSpec(), /* current= */ true).ifPresent(uses::add);
-            of(service.getPreviousSpec(), /* current= */ false).ifPresent(uses::add);
+            uses.addAll(of(service.getSpec(), /* current= */ true));
+            uses.addAll(of(service.getPreviousSpec(), /* current= */ false));
         }
         for (Revision revision : view.revisions().all()) {
             Stream.concat(Stream.of(revision.getSpec()), revision.getStack().getServicesList().stream())
-                    .forEach(spec -> of(spec, /* current= */ false).ifPresent(uses::add));
+                    .forEach(spec -> uses.addAll(of(spec, /* current= */ false)));
         }
         return uses;
     }
 
-    private static Optional<ImageUse> of(ServiceSpec spec, boolean current) {
-        return SwarmImageName.of(spec.getTask().getContainer().getImage())
-                .map(image -> new ImageUse(image, spec.getAnnotations().getName(), current));
+    /** Returns the references of a service and of its pre-start steps. */
+    static List<ImageUse> of(ServiceSpec spec, boolean current) {
+        Stream<String> stepImages = spec.getTask().getPreStartList().stream().map(PreStartStep::getImage);
+        return Stream.concat(Stream.of(spec.getTask().getContainer().getImage()), stepImages)
+                .flatMap(image -> SwarmImageName.of(image).stream())
+                .map(image -> new ImageUse(image, spec.getAnnotations().getName(), current))
+                .toList();
     }
 }

@@ -11,6 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.images.SwarmImages;
+import org.skep.protocol.ServiceSpec;
 
 class ManagerImageStoreTest extends ImageStoreFixture {
 
@@ -127,6 +128,20 @@ class ManagerImageStoreTest extends ImageStoreFixture {
 
         catalog.remove(previous, true);
         assertThat(names()).containsExactly(current);
+    }
+
+    @Test
+    void keepsTheImageOfAPreStartStep() throws Exception {
+        SwarmImageName migration = push("migration", OLD);
+        ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+        spec.getAnnotationsBuilder().setName("web");
+        spec.getTaskBuilder().getContainerBuilder().setImage("nginx");
+        spec.getTaskBuilder().addPreStartBuilder().setImage(migration.toString());
+        spec.getTaskBuilder().addPreStartBuilder().setImage("skep.internal/migration");
+        uses.addAll(ImageUse.of(spec.build(), true));
+
+        assertThat(catalog.prune(true, false)).isEmpty();
+        assertThat(catalog.list().get(0).services()).containsExactly("web");
     }
 
     @Test

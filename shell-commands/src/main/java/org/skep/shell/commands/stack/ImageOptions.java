@@ -9,10 +9,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.skep.api.command.Session;
+import org.skep.api.runtime.SwarmImageName;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
 import org.skep.protocol.Platform;
+import org.skep.protocol.PreStartStep;
 import org.skep.protocol.RegistryLogins;
 import org.skep.protocol.ServiceSpec;
 import org.skep.shell.commands.registry.DigestResolver;
@@ -77,10 +80,32 @@ public final class ImageOptions {
                     .map(service -> needsLookup.test(service)
                             ? withPinnedImage(pinnedSpecsByImage.get(image(service)), service)
                             : service)
+                    .map(service -> withStepImages(service, image -> pinIfStored(image, control, session)))
                     .toList();
         } finally {
             executor.shutdownNow();
         }
+    }
+
+    /** The swarm removes a stored image that has lost its tag, unless a revision names the image's digest. */
+    private static String pinIfStored(String image, Control control, Session session) {
+        if (!SwarmImageName.hasHost(image)) {
+            return image;
+        }
+        ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+        spec.getTaskBuilder().getContainerBuilder().setImage(image);
+        return image(new DigestResolver(control.images(), session).pin(spec.build()));
+    }
+
+    /** Replaces the image of each pre-start step that has its own image. */
+    static ServiceSpec withStepImages(ServiceSpec service, UnaryOperator<String> replacement) {
+        ServiceSpec.Builder builder = service.toBuilder();
+        for (PreStartStep.Builder step : builder.getTaskBuilder().getPreStartBuilderList()) {
+            if (!step.getImage().isEmpty()) {
+                step.setImage(replacement.apply(step.getImage()));
+            }
+        }
+        return builder.build();
     }
 
     private static ServiceSpec result(Future<ServiceSpec> future) throws InterruptedException {

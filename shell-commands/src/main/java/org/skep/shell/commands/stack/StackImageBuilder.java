@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
@@ -71,6 +72,9 @@ record StackImageBuilder(
             ResolvedImage stored = byService.getOrDefault(key, byImage.get(ImageName.tagged(image(service.spec()))));
             return stored == null ? service : pin(service, DigestResolver.specOf(stored));
         });
+        Map<String, String> built = new HashMap<>();
+        byImage.forEach((image, stored) -> built.put(image, stored.reference()));
+        services.replaceAll((key, service) -> pinSteps(service, built));
         return project.withServices(services);
     }
 
@@ -87,6 +91,7 @@ record StackImageBuilder(
                 .list()
                 .forEach(service ->
                         deployed.put(service.getSpec().getAnnotations().getName(), service.getSpec()));
+        Map<String, String> built = new HashMap<>();
         Map<String, Service> services = new LinkedHashMap<>(project.services());
         services.replaceAll((key, service) -> {
             String image = image(service.spec());
@@ -97,13 +102,29 @@ record StackImageBuilder(
                     && !SwarmImageName.hasHost(image)
                     && SwarmImageName.hasHost(image(current))
                     && image.equals(current.getAnnotations().getLabelsOrDefault(Stacks.IMAGE_LABEL, ""));
+            if (wasBuilt && service.build().isPresent()) {
+                built.put(ImageName.tagged(image), image(current));
+            }
             return wasBuilt ? pin(service, current) : service;
         });
+        services.replaceAll((key, service) -> pinSteps(service, built));
         return project.withServices(services);
     }
 
     private static Service pin(Service service, ServiceSpec pinned) {
         return service.withSpec(ImageOptions.withPinnedImage(pinned, service.spec()));
+    }
+
+    /**
+     * Pins the pre-start steps that name a built image. A name in the swarm's registry is left to {@link ImageOptions},
+     * so that deploys with and without a build have the same result.
+     *
+     * @param built the stored images, by their tagged names in the Compose file
+     */
+    private static Service pinSteps(Service service, Map<String, String> built) {
+        UnaryOperator<String> pinned =
+                image -> SwarmImageName.hasHost(image) ? image : built.getOrDefault(ImageName.tagged(image), image);
+        return service.withSpec(ImageOptions.withStepImages(service.spec(), pinned));
     }
 
     private ImageBuild prepare(Project project, String key, Service service) {

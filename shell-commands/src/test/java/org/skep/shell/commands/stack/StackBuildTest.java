@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ImagePusher;
 import org.skep.api.runtime.ResolvedImage;
+import org.skep.protocol.PreStartStep;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeImages;
@@ -49,10 +50,14 @@ class StackBuildTest {
     }
 
     private void deploy(String arguments) {
+        run("-d --resolve-image never " + arguments);
+    }
+
+    private void run(String arguments) {
         CommandRunner.run(
                 new StackDeploy(control, List::of, List.of(engine), List.of(pusher), InstantSource.fixed(Fakes.NOW)),
                 session,
-                ("-d --resolve-image never " + arguments).split(" "));
+                arguments.split(" "));
     }
 
     private List<String> deployedImages() {
@@ -82,6 +87,42 @@ class StackBuildTest {
         assertThat(engine.built).hasSize(1);
         assertThat(deployedImages()).containsExactly(BUILT, BUILT, "postgres");
         assertThat(session.stderr()).doesNotContain("without --build");
+    }
+
+    private List<String> deployedStepImages() {
+        return control.stacks.deployed.getServicesList().stream()
+                .flatMap(spec -> spec.getTask().getPreStartList().stream())
+                .map(PreStartStep::getImage)
+                .toList();
+    }
+
+    @Test
+    void pinsTheBuiltImageInPreStartSteps() throws IOException {
+        Files.writeString(directory.resolve("compose.yaml"), """
+                services:
+                  web: {build: ., image: app}
+                  db: {image: postgres, pre_start: [{image: app}, {image: busybox}, {command: check}]}
+                """);
+        deploy("--build shop");
+        assertThat(deployedStepImages()).containsExactly(BUILT, "busybox", "");
+        control.stacks.deployed.getServicesList().forEach(spec -> control.services().create(spec, null));
+
+        deploy("shop");
+
+        assertThat(deployedStepImages()).containsExactly(BUILT, "busybox", "");
+    }
+
+    @Test
+    void resolvesOnlyTheStoredImagesOfPreStartSteps() throws IOException {
+        Files.writeString(directory.resolve("compose.yaml"), """
+                services:
+                  db: {image: postgres, pre_start: [{image: skep.internal/shop-web}, {image: busybox}]}
+                """);
+        control.registries.images.put("skep.internal/shop-web", new ResolvedImage(BUILT, List.of()));
+
+        run("-d shop");
+
+        assertThat(deployedStepImages()).containsExactly(BUILT, "busybox");
     }
 
     @Test

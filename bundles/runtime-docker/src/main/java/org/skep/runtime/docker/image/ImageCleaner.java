@@ -36,6 +36,7 @@ public record ImageCleaner(
     private static final int HIGH_PERCENT = 85;
     private static final int LOW_PERCENT = 80;
     private static final String SERVICE_LABEL = "com.docker.swarm.service.id";
+    private static final String TASK_NAME_LABEL = "com.docker.swarm.task.name";
 
     /** The current and the previous image. */
     private static final int KEPT_PER_SERVICE = 2;
@@ -104,7 +105,7 @@ public record ImageCleaner(
             List<JsonNode> containers, Map<String, List<String>> recorded) {
         Map<String, List<String>> images = new HashMap<>();
         containers.stream()
-                .filter(container -> container.path("Labels").has(SERVICE_LABEL))
+                .filter(container -> container.path("Labels").has(SERVICE_LABEL) && !isPreStartStep(container))
                 .sorted(Comparator.comparingLong(
                         container -> -container.path("Created").asLong()))
                 .forEach(container -> images.computeIfAbsent(
@@ -118,6 +119,11 @@ public record ImageCleaner(
                     .toList();
         });
         return images;
+    }
+
+    /** A step can have its own image, which must not displace the service's previous image. */
+    private static boolean isPreStartStep(JsonNode container) {
+        return container.path("Labels").path(TASK_NAME_LABEL).asText().contains(".pre-start-");
     }
 
     private void remove(PulledImages.Entry entry) throws IOException, InterruptedException {

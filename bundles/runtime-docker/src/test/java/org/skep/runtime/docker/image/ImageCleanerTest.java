@@ -130,6 +130,27 @@ class ImageCleanerTest {
     }
 
     @Test
+    void imageOfAPreStartStepDoesNotDisplaceThePreviousImage() throws Exception {
+        usedPercent = 50;
+        pull("1", 60);
+        containers = """
+                [{"ImageID": "%s", "Labels":
+                  {"com.docker.swarm.service.id": "s1", "com.docker.swarm.task.name": "web.pre-start-1.t1"}},
+                 {"ImageID": "%s", "Labels": {"com.docker.swarm.service.id": "s1"}}]
+                """.formatted(id("2"), id("1"));
+        cleaner.clean();
+        runOnly("3");
+        for (String digit : List.of("1", "2", "3")) {
+            pull(digit, 60);
+        }
+        usedPercent = 99;
+
+        cleaner.clean();
+
+        assertThat(removed).containsExactly("2");
+    }
+
+    @Test
     void keepsNewImagesAndImagesThatAUserTagged() throws Exception {
         pull("1", 1);
         pull("2", 60);
