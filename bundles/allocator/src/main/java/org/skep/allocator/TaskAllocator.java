@@ -120,7 +120,7 @@ final class TaskAllocator implements PendingAllocations.ObjectAllocator {
         }
         try {
             if (allocated.getEndpoint().getPortsList().stream().anyMatch(ServiceAllocator::isIngress)
-                    || HttpRoutes.hasTargetPort(task.getServiceAnnotations())) {
+                    || !HttpRoutes.targetPorts(task).isEmpty()) {
                 allocated.addNetworks(attach(tx, task, ingress(tx), NetworkAttachmentConfig.getDefaultInstance()));
             }
             for (NetworkAttachmentConfig config : task.getSpec().getNetworksList()) {

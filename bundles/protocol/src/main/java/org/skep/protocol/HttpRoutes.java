@@ -37,6 +37,11 @@ public final class HttpRoutes {
         return Collections.unmodifiableSet(ports);
     }
 
+    /** Returns the ports of a task. The task of a pre-start step has the service's labels, but serves no route. */
+    public static Set<Integer> targetPorts(Task task) {
+        return PreStartSteps.isStep(task) ? Set.of() : targetPorts(task.getServiceAnnotations());
+    }
+
     public static boolean hasTargetPort(Annotations service) {
         return !targetPorts(service).isEmpty();
     }

@@ -25,6 +25,14 @@ class HttpRoutesTest {
     }
 
     @Test
+    void preStartStepHasNoPorts() {
+        Task.Builder task = Task.newBuilder().setServiceAnnotations(routes("a.test:80"));
+
+        assertThat(HttpRoutes.targetPorts(task.build())).containsExactly(80);
+        assertThat(HttpRoutes.targetPorts(task.setPreStartStep(1).build())).isEmpty();
+    }
+
+    @Test
     void onlyANewPortRequiresNewTasks() {
         Annotations none = Annotations.getDefaultInstance();
 

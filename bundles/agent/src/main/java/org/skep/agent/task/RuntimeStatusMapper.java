@@ -67,7 +67,7 @@ final class RuntimeStatusMapper {
 
     private static boolean isIngressPort(Task task, PublishedPort port) {
         if (port.protocol() == PublishedPort.Protocol.TCP
-                && HttpRoutes.targetPorts(task.getServiceAnnotations()).contains(port.target())) {
+                && HttpRoutes.targetPorts(task).contains(port.target())) {
             return true;
         }
         return task.getEndpoint().getPortsList().stream()

@@ -212,7 +212,7 @@ final class TaskDescriptionMapper {
         }
         if (record.getHostPorts()) {
             // HTTP routes also reach the task through host ports.
-            for (int target : HttpRoutes.targetPorts(record.getTask().getServiceAnnotations())) {
+            for (int target : HttpRoutes.targetPorts(record.getTask())) {
                 if (ports.stream()
                         .noneMatch(port -> port.protocol() == PublishedPort.Protocol.TCP && port.target() == target)) {
                     ports.add(new PublishedPort(PublishedPort.Protocol.TCP, target, 0));
