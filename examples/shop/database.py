@@ -1,15 +1,28 @@
 """Connects to the shop's database."""
 
+import time
 from contextlib import closing, contextmanager
 from pathlib import Path
 
 import psycopg2
 
 
+def connect():
+    """Tries again for 20 seconds, because the database may be restarting, or its name may not resolve yet."""
+    password = Path("/run/secrets/db_password").read_text().strip()
+    deadline = time.monotonic() + 20
+    while True:
+        try:
+            return psycopg2.connect(host="db", user="shop", dbname="shop", password=password, connect_timeout=5)
+        except psycopg2.OperationalError:
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.5)
+
+
 @contextmanager
 def transaction():
     """Yields a cursor. Commits when the block ends, or rolls back if the block raises an exception."""
-    password = Path("/run/secrets/db_password").read_text().strip()
-    connection = psycopg2.connect(host="db", user="shop", dbname="shop", password=password, connect_timeout=5)
+    connection = connect()
     with closing(connection), connection, connection.cursor() as cursor:
         yield cursor
