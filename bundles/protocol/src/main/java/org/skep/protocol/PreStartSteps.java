@@ -28,7 +28,8 @@ public final class PreStartSteps {
     /** Returns whether replicas wait for a step. A service without replicas runs its steps when it is scaled up. */
     public static boolean isBlocking(Service service) {
         ServiceSpec spec = service.getSpec();
-        return isUnfinished(service) && (spec.hasGlobal() || spec.getReplicated().getReplicas() > 0);
+        return isUnfinished(service)
+                && (spec.hasGlobal() || spec.getReplicated().getReplicas() > 0);
     }
 
     /** Names the current step, such as {@code pre-start step 1 of 2}. */

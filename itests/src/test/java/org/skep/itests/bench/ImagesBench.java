@@ -50,7 +50,8 @@ public final class ImagesBench {
     /** The peer serves plain HTTP. An engine reloads this setting on SIGHUP. */
     private void allowPeerRegistry(VirtualHost host) {
         shell(host, "echo '{\"insecure-registries\": [\"" + peerAddress() + "\"]}' >daemon.json");
-        ProcessRunner.run(List.of("kill", "-s", "HUP", Long.toString(host.engine().pid())))
+        ProcessRunner.run(
+                        List.of("kill", "-s", "HUP", Long.toString(host.engine().pid())))
                 .expectSuccess();
         SwarmFixture.eventually("the engine allows the registry", () -> shell(host, "docker info")
                 .contains(peerAddress()));
@@ -62,7 +63,8 @@ public final class ImagesBench {
         shell(manager, "echo '" + configuration + "' >registry.yml");
         shell(manager, "docker-registry serve registry.yml >registry.log 2>&1 &");
         String probe = "curl -s --noproxy '*' " + peerAddress() + "/v2/";
-        SwarmFixture.eventually("docker-registry listens", () -> shell(manager, probe).equals("{}"));
+        SwarmFixture.eventually(
+                "docker-registry listens", () -> shell(manager, probe).equals("{}"));
 
         List<Double> peer = distribute("peer", peerAddress(), "docker");
         List<Double> skep = distribute("skep", "skep.internal", "docker -H unix://state/docker.sock");

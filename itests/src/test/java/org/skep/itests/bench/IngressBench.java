@@ -154,8 +154,8 @@ public final class IngressBench {
                     .collect(Collectors.joining());
             swarm.skep("service create --detach --replicas 0 --name " + name + routes + " busybox true");
         }
-        MultiHostBench.await(() -> SwarmFixture.table(server, "certificate ls", "State").stream()
-                .allMatch(List.of("Valid")::equals));
+        MultiHostBench.await(() ->
+                SwarmFixture.table(server, "certificate ls", "State").stream().allMatch(List.of("Valid")::equals));
         List<Double> seconds = new ArrayList<>();
         for (int round = 0; round < (quick ? 3 : 15); round++) {
             String name = "new" + round + ".test";

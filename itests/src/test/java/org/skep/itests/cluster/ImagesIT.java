@@ -75,10 +75,9 @@ class ImagesIT {
 
     private void awaitOnWorker(String service, String command, String output) {
         String script = "docker exec $(docker ps -q -f label=com.docker.swarm.service.name=" + service + ") " + command;
-        eventually(service + " prints " + output, () -> worker.run("sh", "-c", script)
-                .expectSuccess()
-                .strip()
-                .equals(output));
+        eventually(
+                service + " prints " + output,
+                () -> worker.run("sh", "-c", script).expectSuccess().strip().equals(output));
     }
 
     private static String deployedImage() {
@@ -132,11 +131,13 @@ class ImagesIT {
                 .equals("{}"));
 
         String copy = "skopeo --insecure-policy copy -q ";
-        shell(copy + "--src-tls-verify=false --src-creds %s docker://%s/web:1 oci:%s/oci:1"
-                .formatted(login[1], login[0], home));
+        shell(copy
+                + "--src-tls-verify=false --src-creds %s docker://%s/web:1 oci:%s/oci:1"
+                        .formatted(login[1], login[0], home));
         for (String address : List.of(login[0], PEER_ADDRESS)) {
-            shell(copy + "--dest-tls-verify=false --dest-creds %s oci:%s/oci:1 docker://%s/copy:1"
-                    .formatted(login[1], home, address));
+            shell(copy
+                    + "--dest-tls-verify=false --dest-creds %s oci:%s/oci:1 docker://%s/copy:1"
+                            .formatted(login[1], home, address));
         }
 
         String layer = "sha256:" + shell("ls -S " + home + "/oci/blobs/sha256 | head -n 1");
@@ -162,9 +163,14 @@ class ImagesIT {
 
     /** Returns the status, the digest and the error code of a response. */
     private List<String> respond(String address, String credentials, String request) {
-        String response = shell(CURL + "-i -u %s -H 'Accept: application/vnd.oci.image.manifest.v1+json' %s/v2/%s"
-                .formatted(credentials, address, request));
-        return COMPARED_PARTS.matcher(response).results().map(MatchResult::group).toList();
+        String response = shell(CURL
+                + "-i -u %s -H 'Accept: application/vnd.oci.image.manifest.v1+json' %s/v2/%s"
+                        .formatted(credentials, address, request));
+        return COMPARED_PARTS
+                .matcher(response)
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 
     @Test

@@ -63,7 +63,8 @@ class IngressIT {
         swarm.skep("service rm web");
         swarm.skep("plugin set ingress --reset dashboard");
         for (VirtualHost host : hosts.all()) {
-            eventually("HAProxy has ended on " + host, () -> proxyProcesses(host).isEmpty());
+            eventually(
+                    "HAProxy has ended on " + host, () -> proxyProcesses(host).isEmpty());
             assertThat(host.skepd().log()).doesNotContain("PRIVATE KEY");
         }
     }
@@ -93,7 +94,8 @@ class IngressIT {
 
             String first = presentedCertificate();
             swarm.skep("certificate renew " + SITE);
-            eventually("the certificate is renewed", () -> !presentedCertificate().equals(first));
+            eventually(
+                    "the certificate is renewed", () -> !presentedCertificate().equals(first));
 
             for (VirtualHost host : hosts.all()) {
                 host.skepd().stop();
@@ -102,9 +104,9 @@ class IngressIT {
             }
             // The new route shows that the restarted daemon controls the proxy again.
             swarm.skep("service update --detach --route-add plain.test:80,tls=off web");
-            eventually("the new route works", () -> curl(worker, "plain.test", "http://plain.test/")
-                    .out()
-                    .startsWith("web v2"));
+            eventually(
+                    "the new route works",
+                    () -> curl(worker, "plain.test", "http://plain.test/").out().startsWith("web v2"));
         } finally {
             stop.set(true);
         }

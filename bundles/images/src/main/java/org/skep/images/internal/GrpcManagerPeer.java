@@ -51,8 +51,9 @@ record GrpcManagerPeer(String nodeId, Channel channel) implements ManagerPeer {
 
     @Override
     public Future<TakeBlobsResponse> take(TakeBlobsRequest request) {
-        long bytes =
-                request.getBlobsList().stream().mapToLong(BlobDescriptor::getSize).sum();
+        long bytes = request.getBlobsList().stream()
+                .mapToLong(BlobDescriptor::getSize)
+                .sum();
         Response<TakeBlobsResponse> response = new Response<>();
         ImageCopiesGrpc.newStub(channel)
                 .withDeadlineAfter(BASE_TRANSFER_TIMEOUT_SECONDS + bytes / MIN_BYTES_PER_SECOND, TimeUnit.SECONDS)

@@ -151,8 +151,8 @@ record ImageCatalog(Swarm swarm, Supplier<List<ImageUse>> uses) {
     List<SwarmImages.StoredImage> prune(boolean includeTagged, boolean dryRun) throws InterruptedException {
         return swarm.compute(tx -> {
             CatalogSnapshot catalog = snapshot(tx);
-            List<StoredManifest> unused =
-                    catalog.unused(manifest -> !includeTagged && !catalog.tags(manifest).isEmpty());
+            List<StoredManifest> unused = catalog.unused(
+                    manifest -> !includeTagged && !catalog.tags(manifest).isEmpty());
             if (!dryRun) {
                 unused.forEach(manifest -> delete(tx, catalog, manifest));
             }

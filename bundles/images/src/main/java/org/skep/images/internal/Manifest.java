@@ -77,7 +77,8 @@ record Manifest(String mediaType, List<Blob> blobs, List<String> children, List<
 
     /** Reads the platform of an image configuration or an index entry. Attestations have no platform. */
     static Optional<String> platform(JsonNode node) {
-        String platform = node.path("os").asText() + "/" + node.path("architecture").asText();
+        String platform =
+                node.path("os").asText() + "/" + node.path("architecture").asText();
         return PLATFORM.matcher(platform).matches() && !platform.startsWith("unknown/")
                 ? Optional.of(platform)
                 : Optional.empty();

@@ -59,6 +59,7 @@ final class RegistryErrors {
 
     /** Makes a client's text safe for an error message. */
     static String quote(String text) {
-        return "\"" + text.substring(0, Math.min(MAX_QUOTED_LENGTH, text.length())).replaceAll("\\p{Cc}", "?") + "\"";
+        return "\""
+                + text.substring(0, Math.min(MAX_QUOTED_LENGTH, text.length())).replaceAll("\\p{Cc}", "?") + "\"";
     }
 }

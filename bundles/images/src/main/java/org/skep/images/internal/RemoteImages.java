@@ -56,8 +56,8 @@ record RemoteImages(List<ManagerPeer> managers) implements ImageSource {
         List<SkepException> failures = new ArrayList<>();
         for (ManagerPeer manager : managers) {
             try {
-                return OptionalLong.of(
-                        ManagerPeer.await(manager.readBlob(request(digest, 0, 0))).getBlobSize());
+                return OptionalLong.of(ManagerPeer.await(manager.readBlob(request(digest, 0, 0)))
+                        .getBlobSize());
             } catch (SkepException e) {
                 failures.add(e);
             }

@@ -75,8 +75,7 @@ class ManagerImageStoreTest extends ImageStoreFixture {
     void rejectsInvalidSettings() {
         ImageSettings settings = new ImageSettings();
 
-        assertThatThrownBy(() -> settings.validate(ImageSettings.QUOTA, "lots"))
-                .hasMessage("invalid quota: \"lots\"");
+        assertThatThrownBy(() -> settings.validate(ImageSettings.QUOTA, "lots")).hasMessage("invalid quota: \"lots\"");
         assertThatThrownBy(() -> settings.validate(ImageSettings.RESERVE, "0")).hasMessage("invalid reserve: \"0\"");
     }
 

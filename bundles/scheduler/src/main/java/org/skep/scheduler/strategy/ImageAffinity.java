@@ -22,8 +22,8 @@ public record ImageAffinity(View view, NodeIndex index) {
     public List<NodeInfo> nodesWithoutImage(Task task, Set<String> failedNodeIds) {
         String image = shortName(task);
         Set<String> startedOn = view.tasks().ofService(task.getServiceId()).stream()
-                .filter(other -> other.getStatus().hasRunningSince()
-                        || other.getStatus().getState() == TaskState.RUNNING)
+                .filter(other ->
+                        other.getStatus().hasRunningSince() || other.getStatus().getState() == TaskState.RUNNING)
                 .filter(other -> shortName(other).equals(image))
                 .map(Task::getNodeId)
                 .filter(nodeId -> !failedNodeIds.contains(nodeId))

@@ -59,7 +59,8 @@ public final class CertificateRenew implements ShellCommand {
             throw SkepException.state(
                     "CERTIFICATE_FROM_SECRET",
                     "cannot renew the certificate of " + name + ": the certificate comes from a secret",
-                    "store the new certificate with \"secret update " + site.tls().secret() + "\"");
+                    "store the new certificate with \"secret update "
+                            + site.tls().secret() + "\"");
         }
         CertificateStatus status = CertificateInfo.of(site, tx).status();
         if (status.blockedUntil().isAfter(now)) {

@@ -118,7 +118,10 @@ final class Haproxy {
         for (AdminSocket socket : oldSockets) {
             Files.deleteIfExists(socket.path());
         }
-        LOG.info("{} HAProxy for {} routes", previous.isPresent() ? "Reloaded" : "Started", plan.routes().size());
+        LOG.info(
+                "{} HAProxy for {} routes",
+                previous.isPresent() ? "Reloaded" : "Started",
+                plan.routes().size());
     }
 
     private static String findProgram() throws IOException {

@@ -42,8 +42,8 @@ final class TaskServers {
     boolean hasUnreachableTask(String serviceId) {
         return source.isEmpty()
                 && tasksByService.getOrDefault(serviceId, List.of()).stream()
-                        .anyMatch(task ->
-                                task.hostPorts().isEmpty() && ingressAddress(task).isPresent());
+                        .anyMatch(task -> task.hostPorts().isEmpty()
+                                && ingressAddress(task).isPresent());
     }
 
     private Optional<Server> server(NetworkMap.Task task, Route route) {

@@ -43,8 +43,8 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
             }
         }
         // Add the served routes first, so that a conflicting label cannot take over a running site.
-        candidates.sort(
-                Comparator.comparing((Candidate candidate) -> !candidate.served()).thenComparing(Candidate::createdAt));
+        candidates.sort(Comparator.comparing((Candidate candidate) -> !candidate.served())
+                .thenComparing(Candidate::createdAt));
         SiteBuilder sites = new SiteBuilder();
         IngressSettings.dashboard(view).ifPresent(sites::addDashboard);
         for (Candidate candidate : candidates) {

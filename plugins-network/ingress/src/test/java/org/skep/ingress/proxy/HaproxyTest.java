@@ -126,7 +126,8 @@ class HaproxyTest {
     private SSLSocket connectWithTls(String host) throws IOException, GeneralSecurityException {
         KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());
         roots.load(null, null);
-        roots.setCertificateEntry("ca", Pem.certificates(authority.certificate()).get(0));
+        roots.setCertificateEntry(
+                "ca", Pem.certificates(authority.certificate()).get(0));
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(roots);
         SSLContext context = SSLContext.getInstance("TLS");
@@ -195,7 +196,8 @@ class HaproxyTest {
         tasks.remove("second");
         bindings.remove("a.test");
         apply();
-        assertThat(presentedChain("b.test")).isEqualTo(certificates.get("b.test").chain());
+        assertThat(presentedChain("b.test"))
+                .isEqualTo(certificates.get("b.test").chain());
         assertThat(request(connectWithTls("b.test"), "b.test", "/", "")).contains("first received");
         assertThat(get("a.test", "/")).startsWith("HTTP/1.1 404 ");
         assertThat(sockets()).isEqualTo(sockets);

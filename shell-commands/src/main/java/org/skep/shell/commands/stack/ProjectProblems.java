@@ -32,8 +32,7 @@ public final class ProjectProblems {
             String image = service.spec().getTask().getContainer().getImage();
             if (service.build().isPresent() && !SwarmImageName.hasHost(image)) {
                 session.err()
-                        .println("warning: services." + name
-                                + ": without --build, the nodes need the image " + image);
+                        .println("warning: services." + name + ": without --build, the nodes need the image " + image);
             }
         });
         session.err().flush();

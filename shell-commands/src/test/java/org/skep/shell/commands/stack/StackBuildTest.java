@@ -72,7 +72,12 @@ class StackBuildTest {
 
         assertThat(engine.built.get(0).tags()).containsExactly("skep.internal/shop-web:latest", "app");
         assertThat(deployedImages()).containsExactly(BUILT, BUILT, "postgres");
-        assertThat(control.stacks.deployed.getServices(0).getTask().getPlacement().getPlatformsList())
+        assertThat(control.stacks
+                        .deployed
+                        .getServices(0)
+                        .getTask()
+                        .getPlacement()
+                        .getPlatformsList())
                 .extracting(platform -> platform.getArchitecture())
                 .containsExactly("arm64");
     }
@@ -80,7 +85,8 @@ class StackBuildTest {
     @Test
     void deployWithoutBuildKeepsTheBuiltImage() {
         deploy("--build shop");
-        control.stacks.deployed.getServicesList().forEach(spec -> control.services().create(spec, null));
+        control.stacks.deployed.getServicesList().forEach(spec -> control.services()
+                .create(spec, null));
 
         deploy("shop");
 
@@ -105,7 +111,8 @@ class StackBuildTest {
                 """);
         deploy("--build shop");
         assertThat(deployedStepImages()).containsExactly(BUILT, "busybox", "");
-        control.stacks.deployed.getServicesList().forEach(spec -> control.services().create(spec, null));
+        control.stacks.deployed.getServicesList().forEach(spec -> control.services()
+                .create(spec, null));
 
         deploy("shop");
 

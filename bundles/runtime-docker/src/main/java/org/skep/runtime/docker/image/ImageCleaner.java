@@ -131,7 +131,8 @@ public record ImageCleaner(
             List<String> tags = new ArrayList<>();
             get("/images/" + entry.id() + "/json").path("RepoTags").forEach(tag -> tags.add(tag.asText()));
             // The containerd image store lists digest references as tags.
-            if (tags.stream().anyMatch(tag -> !tag.contains("@") && !entry.names().contains(tag))) {
+            if (tags.stream()
+                    .anyMatch(tag -> !tag.contains("@") && !entry.names().contains(tag))) {
                 return; // A user has tagged the image.
             }
             // Without force, the engine refuses to remove an image by its ID if the image has several names.

@@ -132,7 +132,8 @@ public final class SwarmImageTransfer {
             try {
                 enginePull.run(temporaryName, authHeader(login.credentials()));
             } catch (SkepException e) {
-                if (e.code().equals(RuntimeDriver.UNAVAILABLE) || !engine.address().isLocal()) {
+                if (e.code().equals(RuntimeDriver.UNAVAILABLE)
+                        || !engine.address().isLocal()) {
                     throw new SkepException(e.kind(), e.code(), e.getMessage(), hintOr(e.hint()), e);
                 }
                 throw login.failure()

@@ -74,7 +74,8 @@ class ImageCleanerTest {
         if (!path.contains("/images/")) {
             return path.endsWith("/containers/json") ? containers : "{}";
         }
-        String digit = path.substring(path.indexOf("sha256:") + "sha256:".length()).substring(0, 1);
+        String digit =
+                path.substring(path.indexOf("sha256:") + "sha256:".length()).substring(0, 1);
         if (method.equals("DELETE")) {
             removed.add(digit);
             return "[]";
