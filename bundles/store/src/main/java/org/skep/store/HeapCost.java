@@ -9,6 +9,7 @@ import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.EndpointSpec;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
+import org.skep.protocol.PreStartStep;
 import org.skep.protocol.Secret;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -166,9 +167,13 @@ public final class HeapCost {
                 + container.getSysctlsCount()
                 + spec.getPlacement().getConstraintsCount()
                 + annotations.getLabelsCount();
+        for (PreStartStep step : spec.getPreStartList()) {
+            strings += (long) step.getCommandCount() + step.getEnvCount();
+        }
         long messages = (long) container.getMountsCount()
                 + container.getSecretsCount()
                 + container.getConfigsCount()
+                + spec.getPreStartCount()
                 + endpoint.getPortsCount();
         return strings + 2 * messages;
     }

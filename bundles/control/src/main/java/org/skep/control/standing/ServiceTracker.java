@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.control.standing.ServiceStatus.State;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
@@ -95,9 +96,14 @@ final class ServiceTracker {
                 : "update rolled back"
                         + standing.lastFailure()
                                 .filter(task -> !task.getStatus().getErr().isEmpty())
-                                .map(task -> " due to failure of task " + task.getId() + ": "
+                                .map(task -> " due to failure of " + describe(task) + ": "
                                         + task.getStatus().getErr())
                                 .orElse("");
+    }
+
+    private static String describe(Task task) {
+        String step = PreStartSteps.isStep(task) ? "pre-start step " + task.getPreStartStep() + " in " : "";
+        return step + "task " + task.getId();
     }
 
     /**

@@ -147,7 +147,7 @@ public record Standing(
     /** Like {@link #complete}, but also accepts containers that keep running although they are unhealthy. */
     public boolean started() {
         long unhealthy = job() ? 0 : count(places, place -> TaskStatuses.isUnhealthy(place.task()));
-        return complete() || unhealthy > 0 && done + unhealthy == total;
+        return complete() || unhealthy > 0 && done + unhealthy == total && !PreStartSteps.isBlocking(service);
     }
 
     /** Whether all tasks have completed and none is running. */

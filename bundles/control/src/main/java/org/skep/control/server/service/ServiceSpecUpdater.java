@@ -26,13 +26,22 @@ public final class ServiceSpecUpdater {
         ManagedScaling.recordChange(changed, before, next);
         if (tasksDiffer(before.getSpec(), next)) {
             changed.setSpecVersion(before.getMeta().getVersion());
-            PreStartSteps.begin(changed);
+            if (!onlyStarts(before.getSpec(), next)) {
+                PreStartSteps.begin(changed);
+            }
         }
         if (!next.getReplicated().getResting()) {
             changed.clearReplicasBeforeStop();
         } else if (!before.getSpec().getReplicated().getResting()) {
             changed.setReplicasBeforeStop(before.getSpec().getReplicated().getReplicas());
         }
+    }
+
+    /** Whether a stopped service starts with its earlier settings, as by {@code compose start} or {@code restart}. */
+    private static boolean onlyStarts(ServiceSpec before, ServiceSpec next) {
+        ServiceSpec.Builder restarted = before.toBuilder();
+        restarted.getTaskBuilder().setForceUpdate(next.getTask().getForceUpdate());
+        return before.getReplicated().getResting() && !tasksDiffer(restarted.build(), next);
     }
 
     /**

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerFixture;
 import org.skep.protocol.GlobalJob;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateStatus;
@@ -68,6 +69,33 @@ class ServiceRevisionsTest {
         assertThat(services.update(web.getId(), version(web), changed.build(), ANN)
                         .getReplicasBeforeStop())
                 .isZero();
+    }
+
+    /** Changes the service as {@code compose stop}, {@code start} and {@code up --force-recreate} do. */
+    private Service withReplicas(Service service, long replicas) {
+        ServiceSpec.Builder changed = service.getSpec().toBuilder();
+        changed.getReplicatedBuilder().setReplicas(replicas).setResting(replicas == 0);
+        changed.getTaskBuilder().setForceUpdate(changed.getTask().getForceUpdate() + Math.min(1, replicas));
+        return services.update(service.getId(), version(service), changed.build(), ANN);
+    }
+
+    @Test
+    void startingAStoppedServiceRunsOnlyUnfinishedPreStartSteps() {
+        ServiceSpec.Builder spec = spec("web").toBuilder();
+        spec.getTaskBuilder().addPreStartBuilder().addCommand("migrate");
+        Service.Builder migrated = services.create(spec.build(), ANN).toBuilder();
+        PreStartSteps.completeStep(migrated);
+        manager.store.write(tx -> tx.update(migrated.build()));
+        Service web = manager.store.view().services().get(migrated.getId()).orElseThrow();
+
+        Service restarted = withReplicas(withReplicas(web, 0), 1);
+        assertThat(PreStartSteps.isUnfinished(restarted)).isFalse();
+
+        Service recreated = withReplicas(restarted, 1);
+        assertThat(PreStartSteps.isUnfinished(recreated)).isTrue();
+
+        Service restartedDuringStep = withReplicas(withReplicas(recreated, 0), 1);
+        assertThat(PreStartSteps.isUnfinished(restartedDuringStep)).isTrue();
     }
 
     @Test
