@@ -86,7 +86,6 @@ public final class StateFiles {
         wipeStore();
         Files.deleteIfExists(directory.resolve(EVENTS_FILE));
         DirectoryTree.delete(directory.resolve(FILES_DIR));
-        DirectoryTree.delete(directory.resolve(IMAGES_DIR));
         Path raftDirectory = directory.resolve(RAFT_DIR);
         Path oldRaftDirectory = directory.resolve(OLD_RAFT_DIR);
         DirectoryTree.delete(oldRaftDirectory);
@@ -111,6 +110,8 @@ public final class StateFiles {
      */
     void wipe() throws IOException {
         wipeManager();
+        // A demotion keeps the images, because the other managers may not have copied them yet.
+        DirectoryTree.delete(directory.resolve(IMAGES_DIR));
         DirectoryTree.delete(directory.resolve(WORKER_DIR));
         DirectoryTree.delete(directory.resolve(LOG_ARCHIVE_DIR));
         Files.deleteIfExists(new AccessFiles(directory).swarmFile());
