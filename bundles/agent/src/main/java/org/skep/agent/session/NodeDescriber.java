@@ -55,7 +55,7 @@ public final class NodeDescriber {
     private final String bootId = BootId.read();
     private final TlsInfoCache tls = new TlsInfoCache();
     private final HostNetworkingDescriber networking = new HostNetworkingDescriber();
-    private Optional<RuntimeInfo> lastInfo = Optional.empty();
+    private volatile Optional<RuntimeInfo> lastInfo = Optional.empty();
     private List<String> engineVolumeDrivers = List.of();
     private List<String> localImages = List.of();
     private boolean runtimeUnavailable;
@@ -145,8 +145,8 @@ public final class NodeDescriber {
                 .build();
     }
 
-    /** This node's values for task templates. */
-    public synchronized TaskTemplates.Place templateValues() {
+    /** This node's values for task templates. Does not wait for {@link #describe}, which queries the engine. */
+    public TaskTemplates.Place templateValues() {
         RuntimeInfo info = lastKnown();
         return new TaskTemplates.Place(config.hostname(), info.os(), info.architecture());
     }
