@@ -32,6 +32,9 @@ public final class ExtractedProject implements Sources, AutoCloseable {
     private static final int PERMISSION_BITS = 0777;
     private static final long PAGE_BYTES = 4096;
 
+    /** Limits the heap for the names and targets of symbolic links. */
+    private static final long MAX_LINK_CHARACTERS = 8 << 20;
+
     private final Path parent;
     private Optional<Path> root = Optional.empty();
 
@@ -51,6 +54,7 @@ public final class ExtractedProject implements Sources, AutoCloseable {
         long maxBytes = Files.getFileStore(directory).getUsableSpace() / 2;
         long bytes = 0;
         int entries = 0;
+        long linkCharacters = 0;
         Map<Path, String> symbolicLinks = new LinkedHashMap<>();
         TarArchiveInputStream tar = ArchivedFiles.open(in);
         try {
@@ -63,6 +67,11 @@ public final class ExtractedProject implements Sources, AutoCloseable {
                 }
                 Path target = inside(directory, entry.getName());
                 if (entry.isSymbolicLink()) {
+                    linkCharacters +=
+                            entry.getName().length() + entry.getLinkName().length();
+                    if (linkCharacters > MAX_LINK_CHARACTERS) {
+                        throw new IOException("the archive has too many symbolic links");
+                    }
                     symbolicLinks.put(target, entry.getLinkName());
                 } else {
                     write(directory, target, entry, tar);

@@ -111,6 +111,10 @@ public final class StackDeploy implements ShellCommand {
             throw SkepException.user(
                     "INVALID_ARGUMENT", "--build cannot be combined with --dry-run", "a build stores images");
         }
+        if (build) {
+            // Check before the archive is extracted, which can use much memory.
+            control.hostAccess().buildImage(stack);
+        }
         Project project;
         try (ExtractedProject archive = new ExtractedProject(BUILD_DIRECTORY)) {
             ArchiveReader archiveReader = build ? archive::extract : ArchivedFiles::read;

@@ -92,6 +92,7 @@ record StackImageBuilder(
                 .forEach(service ->
                         deployed.put(service.getSpec().getAnnotations().getName(), service.getSpec()));
         Map<String, String> built = new HashMap<>();
+        Map<String, ServiceSpec> builtSpecs = new HashMap<>();
         Map<String, Service> services = new LinkedHashMap<>(project.services());
         services.replaceAll((key, service) -> {
             String image = image(service.spec());
@@ -104,8 +105,14 @@ record StackImageBuilder(
                     && image.equals(current.getAnnotations().getLabelsOrDefault(Stacks.IMAGE_LABEL, ""));
             if (wasBuilt && service.build().isPresent()) {
                 built.put(ImageName.tagged(image), image(current));
+                builtSpecs.put(ImageName.tagged(image), current);
             }
             return wasBuilt ? pin(service, current) : service;
+        });
+        // A new service that names a built image must not pull that name from a public registry.
+        services.replaceAll((key, service) -> {
+            ServiceSpec source = builtSpecs.get(ImageName.tagged(image(service.spec())));
+            return source == null || service.build().isPresent() ? service : pin(service, source);
         });
         services.replaceAll((key, service) -> pinSteps(service, built));
         return project.withServices(services);

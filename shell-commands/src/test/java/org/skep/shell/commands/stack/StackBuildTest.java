@@ -95,6 +95,16 @@ class StackBuildTest {
         assertThat(session.stderr()).doesNotContain("without --build");
     }
 
+    @Test
+    void deployWithoutBuildGivesTheBuiltImageToANewService() {
+        deploy("--build shop");
+        control.services().create(control.stacks.deployed.getServices(0), null);
+
+        deploy("shop");
+
+        assertThat(deployedImages()).containsExactly(BUILT, BUILT, "postgres");
+    }
+
     private List<String> deployedStepImages() {
         return control.stacks.deployed.getServicesList().stream()
                 .flatMap(spec -> spec.getTask().getPreStartList().stream())
