@@ -156,6 +156,10 @@ public final class ImagePuller {
         if (SwarmImageName.hasHost(image)) {
             String localName = swarmImages.pull(image, (source, auth) -> download(image, source, auth, startTimeout));
             recordPull(localName, Optional.empty());
+            if (!image.contains("@")) {
+                // The pull has also added the tag, which must not count as a user's tag.
+                recordPull(SwarmImageTransfer.localName(image), Optional.empty());
+            }
             return;
         }
         Optional<String> previousId = pulled.isPresent() ? findId(image) : Optional.empty();

@@ -47,6 +47,7 @@ public final class SwarmImageTransfer {
     /** The last status of a push, with the classic image store and with the containerd image store. */
     private static final Pattern PUSHED = Pattern.compile(".*: digest: (sha256:[0-9a-f]{64}) size: \\d+");
 
+    private static final Pattern DIGEST_TAG = Pattern.compile("sha256-[0-9a-f]{64}");
     private static final int LOCK_COUNT = 16;
 
     private final EngineGateway engine;
@@ -101,6 +102,13 @@ public final class SwarmImageTransfer {
     /** @return the local name that has the image's digest */
     String pull(String image, EnginePull enginePull) throws InterruptedException {
         SwarmImageName requested = SwarmImageName.parse(image);
+        if (requested.digest().isEmpty() && DIGEST_TAG.matcher(requested.tag()).matches()) {
+            // The tag would replace the image of the tasks that name this digest.
+            throw SkepException.user(
+                    "IMAGE_INVALID",
+                    "cannot pull " + image + ": tags of the form sha256-HEX are reserved",
+                    "use another tag");
+        }
         SwarmRegistry current = registry();
         SwarmImageName pinned;
         try {
