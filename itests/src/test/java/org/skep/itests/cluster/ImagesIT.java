@@ -176,14 +176,16 @@ class ImagesIT {
     @Test
     @Order(3)
     void imagesSurviveTheLossOfTheManagerThatStoredThem() {
-        pipe("docker save web:v2", "image load -t loaded -").expectSuccess();
+        shell(
+                "printf 'FROM web:v2\\nRUN echo new >/layer\\n' | DOCKER_BUILDKIT=0 docker build -q --network none -t loaded -");
+        pipe("docker save loaded", "image load -").expectSuccess();
         manager.powerOff();
         eventually("another manager leads", () -> swarm.leader() != manager);
 
         swarm.skep("service create -d --name loaded --constraint node.role==worker skep.internal/loaded");
         swarm.skep("stack rollback -d shop");
 
-        awaitOnWorker("loaded", "sh -c 'echo $VERSION'", "v2");
+        awaitOnWorker("loaded", "cat /layer", "new");
         awaitOnWorker("shop_web", "cat /version", "one");
     }
 }
