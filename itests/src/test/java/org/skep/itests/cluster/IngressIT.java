@@ -58,15 +58,13 @@ class IngressIT {
             rejectsConflicts();
             losesNoRequest();
             servesTheDashboard();
+            survivesTheLossOfAHost();
         }
 
         swarm.skep("service rm web");
         swarm.skep("plugin set ingress --reset dashboard");
-        for (VirtualHost host : hosts.all()) {
-            eventually(
-                    "HAProxy has ended on " + host, () -> proxyProcesses(host).isEmpty());
-            assertThat(host.skepd().log()).doesNotContain("PRIVATE KEY");
-        }
+        eventually("HAProxy has ended", () -> proxyProcesses(manager).isEmpty());
+        assertThat(manager.skepd().log()).doesNotContain("PRIVATE KEY");
     }
 
     private void createSecret(String name, String content) {
@@ -125,10 +123,22 @@ class IngressIT {
                 .equals("401"));
 
         String token = swarm.skep("ui").strip().split("#")[1];
-        String[] signIn = {url + "/enter", "-d", token, "-H", "Skep-Page: 1", "-H", "Origin: https://other.test"};
-        assertThat(status(root, signIn)).isEqualTo("403");
-        signIn[signIn.length - 1] = "Origin: " + url;
-        assertThat(status(root, signIn)).isEqualTo("204");
+        assertThat(status(root, url + "/me", "-H", "Origin: https://other.test"))
+                .isEqualTo("403");
+        assertThat(status(root, url + "/enter", "-d", token, "-H", "Skep-Page: 1", "-H", "Origin: " + url))
+                .isEqualTo("204");
+    }
+
+    private void survivesTheLossOfAHost() {
+        assertThat(worker.skepd().log()).doesNotContain("PRIVATE KEY");
+        worker.powerOff();
+        String root = pebbleRoot.toString();
+        String url = "https://" + SITE + "/?[1-10]";
+        eventually("the manager uses only reachable tasks", () -> {
+            // A request on an open connection to the lost host receives no response.
+            Result result = curl(manager, SITE, "--cacert", root, "--max-time", "2", "--fail", "--fail-early", url);
+            return result.status() == 0;
+        });
     }
 
     private static String status(Path root, String... arguments) {

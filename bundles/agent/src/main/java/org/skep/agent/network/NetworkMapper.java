@@ -126,7 +126,8 @@ public final class NetworkMapper {
                 ports(message.getHostPortsList()),
                 message.getServing(),
                 message.getNameServersList(),
-                message.getLocalGateway()));
+                message.getLocalGateway(),
+                message.getRoutePortsList()));
     }
 
     private static Map<String, Attachment> attachments(Map<String, Attached> message) {

@@ -139,6 +139,7 @@ public record NetworkMap(
      * @param nameServers the task's DNS servers for names outside the swarm; empty to use the host's DNS servers
      * @param localGateway whether the task is also on a host-local network, such as a bridge network, that is not
      *     internal
+     * @param routePorts the ports that the service's HTTP routes named when the task was created
      */
     public record Task(
             String id,
@@ -150,8 +151,10 @@ public record NetworkMap(
             List<PublishedPort> hostPorts,
             boolean serving,
             List<String> nameServers,
-            boolean localGateway) {
+            boolean localGateway,
+            List<Integer> routePorts) {
         public Task {
+            routePorts = List.copyOf(routePorts);
             networks = Map.copyOf(networks);
             hostPorts = List.copyOf(hostPorts);
             nameServers = List.copyOf(nameServers);
@@ -168,7 +171,7 @@ public record NetworkMap(
                 List<PublishedPort> hostPorts,
                 boolean serving,
                 List<String> nameServers) {
-            this(id, serviceId, name, hostname, nodeId, networks, hostPorts, serving, nameServers, false);
+            this(id, serviceId, name, hostname, nodeId, networks, hostPorts, serving, nameServers, false, List.of());
         }
 
         /** Creates a task that is only on overlay networks and uses its host's DNS servers. */

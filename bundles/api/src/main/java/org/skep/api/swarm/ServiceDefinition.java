@@ -29,7 +29,7 @@ public interface ServiceDefinition {
     /** Returns the CPU reservation of each task, in billionths of a CPU; 0 if there is no reservation. */
     long reservedNanoCpus();
 
-    /** Returns the published port numbers that the specification names. */
+    /** Returns the published TCP ports that the specification names. */
     List<Integer> publishedPorts();
 
     /**

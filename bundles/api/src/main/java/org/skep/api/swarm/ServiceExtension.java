@@ -26,8 +26,10 @@ public interface ServiceExtension {
     /**
      * Returns the TCP ports that no service may start to publish, each with its user, such as {@code HTTP routes}.
      * Called on the leader. If the method fails, no port is reserved.
+     *
+     * @param services all services, as they are after the change that publishes a port
      */
-    default Map<Integer, String> reservedPorts() {
+    default Map<Integer, String> reservedPorts(List<ServiceDefinition> services) {
         return Map.of();
     }
 

@@ -216,6 +216,7 @@ final class TopologyUpdates {
                 .setName(TaskNames.full(task))
                 .setHostname(hostname(task, node))
                 .setNodeId(task.getNodeId())
+                .addAllRoutePorts(HttpRoutes.targetPorts(task))
                 .addAllNameServers(task.getSpec().getContainer().getDnsConfig().getNameserversList())
                 .setServing(state == TaskState.RUNNING_VALUE
                         && !PreStartSteps.isStep(task)

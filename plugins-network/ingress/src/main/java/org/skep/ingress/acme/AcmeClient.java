@@ -167,6 +167,11 @@ final class AcmeClient {
         return Pem.certificates(certificate.chain()).get(0);
     }
 
+    /** Makes the next step look up the account again. */
+    void logOut() {
+        login = Optional.empty();
+    }
+
     private Login login() throws AcmeException {
         if (login.isEmpty()) {
             login = Optional.of(register());

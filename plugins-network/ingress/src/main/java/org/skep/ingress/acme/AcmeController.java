@@ -59,10 +59,14 @@ public final class AcmeController implements Controller {
     private static final Duration INFO_INTERVAL = Duration.ofHours(12);
     private static final Duration MIN_INFO_INTERVAL = Duration.ofHours(1);
 
+    /** If the CA is down or limits the rate, the other host names wait this long before they start an order. */
+    private static final Duration ORDER_PAUSE = Duration.ofMinutes(1);
+
     private final ChallengeProbe probe;
     private final Map<String, Instant> nextPolls = new HashMap<>();
     private final Map<String, Instant> probeDeadlines = new HashMap<>();
     private Optional<AcmeClient> client = Optional.empty();
+    private Instant ordersPausedUntil = Instant.EPOCH;
 
     @Activate
     public AcmeController() {
@@ -112,13 +116,15 @@ public final class AcmeController implements Controller {
                 .filter(info -> info.status().order().isPresent())
                 .filter(info -> !info.nextAttempt().isAfter(now))
                 .toList();
-        CertificateInfo next =
-                Collections.min(active.size() < MAX_ACTIVE_ORDERS ? hosts : active, Comparator.comparing(this::dueAt));
+        // Open orders come first, so that many new host names cannot make the orders time out.
+        boolean startsOrders = active.size() < MAX_ACTIVE_ORDERS
+                && active.stream().allMatch(info -> dueAt(info).isAfter(now));
+        CertificateInfo next = Collections.min(startsOrders ? hosts : active, Comparator.comparing(this::dueAt));
         Duration delay = Duration.between(now, dueAt(next));
         if (delay.compareTo(Duration.ZERO) > 0) {
             return Optional.of(delay.compareTo(MAX_DELAY) < 0 ? delay : MAX_DELAY);
         }
-        if (next.nextAttempt().isAfter(now)) {
+        if (attemptAt(next).isAfter(now)) {
             checkRenewalInfo(swarm, view, account.get(), next);
         } else {
             attempt(swarm, view, account.get(), next);
@@ -126,8 +132,13 @@ public final class AcmeController implements Controller {
         return Optional.of(Duration.ZERO);
     }
 
+    private Instant attemptAt(CertificateInfo info) {
+        boolean exempt = info.status().order().isPresent() || info.status().renewRequested();
+        return exempt ? info.nextAttempt() : later(info.nextAttempt(), ordersPausedUntil);
+    }
+
     private Instant dueAt(CertificateInfo info) {
-        Instant due = info.nextAttempt();
+        Instant due = attemptAt(info);
         if (info.fromIssuer().isPresent()) {
             due = earlier(due, info.status().nextInfoCheck());
         }
@@ -188,13 +199,13 @@ public final class AcmeController implements Controller {
                             new CertificateStatus.Order(order.url(), order.key(), order.startedAt(), true);
                     updateStatus(swarm, info, status -> status.withOrder(requested));
                 }
-                schedulePoll(swarm, info, order);
+                schedulePoll(swarm, info, order, false);
             }
             case READY -> {
                 acme.finalizeOrder(state, order.key().toKeyPair());
-                schedulePoll(swarm, info, order);
+                schedulePoll(swarm, info, order, true);
             }
-            case PROCESSING -> schedulePoll(swarm, info, order);
+            case PROCESSING -> schedulePoll(swarm, info, order, true);
             case VALID -> {
                 PrivateKey key = order.key().toKeyPair().getPrivate();
                 store(swarm, info, HostCertificate.of(info.host(), info.issuer(), acme.download(state), key));
@@ -204,11 +215,14 @@ public final class AcmeController implements Controller {
     }
 
     /** Polls less often the longer the order takes. */
-    private void schedulePoll(Swarm swarm, CertificateInfo info, CertificateStatus.Order order) throws CaException {
+    private void schedulePoll(Swarm swarm, CertificateInfo info, CertificateStatus.Order order, boolean finalized)
+            throws IOException {
         Instant now = swarm.now();
         Duration age = Duration.between(order.startedAt(), now);
         if (age.compareTo(ORDER_TIMEOUT) > 0) {
-            throw new CaException("the CA did not finish the order within " + ORDER_TIMEOUT.toMinutes() + " minutes");
+            String error = "the CA did not finish the order within " + ORDER_TIMEOUT.toMinutes() + " minutes";
+            // A temporary failure keeps the order and its key, because the CA may have issued the certificate.
+            throw finalized ? new IOException(error) : new CaException(error);
         }
         nextPolls.put(info.host(), later(now.plus(POLL_INTERVAL), now.plus(age.dividedBy(4))));
     }
@@ -229,14 +243,17 @@ public final class AcmeController implements Controller {
     }
 
     private void recordFailure(
-            Swarm swarm, CertificateInfo info, Exception cause, Instant retryAfter, boolean keepOrder)
+            Swarm swarm, CertificateInfo info, Exception cause, Instant retryAfter, boolean temporary)
             throws InterruptedException {
-        // A new client looks up the account again, in case the CA has lost the account.
-        client = Optional.empty();
+        // The CA may have lost the account.
+        client.ifPresent(AcmeClient::logOut);
         String error = Texts.line(String.valueOf(cause.getMessage()));
         LOG.warn("Cannot obtain a certificate for {}: {}", info.host(), error);
         Instant now = swarm.now();
-        updateStatus(swarm, info, status -> status.failed(error, now, retryAfter, keepOrder));
+        if (temporary) {
+            ordersPausedUntil = now.plus(ORDER_PAUSE);
+        }
+        updateStatus(swarm, info, status -> status.failed(error, now, retryAfter, temporary));
     }
 
     /** A failure is not an error of the certificate, because the certificate is renewed without the information. */

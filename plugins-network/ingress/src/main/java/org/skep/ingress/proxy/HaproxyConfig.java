@@ -92,7 +92,10 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
         return ProxyFiles.daemonUid() == 0 ? common + "    uid 65534\n    gid 65534\n" : common;
     }
 
-    /** Without idle-close-on-response, a replaced process closes idle connections while clients send requests. */
+    /**
+     * Without idle-close-on-response, a replaced process closes idle connections while clients send requests. TCP
+     * keepalive ends the waiting connections to a lost host.
+     */
     private static String defaults() {
         return """
                 defaults
@@ -101,6 +104,12 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
                     retries 3
                     option redispatch 1
                     option idle-close-on-response
+                    option srvtcpka
+                    srvtcpka-idle 5s
+                    srvtcpka-intvl 2s
+                    srvtcpka-cnt 5
+                    http-error status 503 content-type text/plain \
+                    string "No task accepts connections on the port of this route.\\n"
                     timeout connect 1s
                     timeout check 1s
                     timeout http-request 30s

@@ -5,10 +5,19 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.skep.api.file.TmpfsLocations;
+import org.skep.api.node.NodeConfig;
+import org.skep.ingress.Texts;
 import org.skep.ingress.certificate.HostCertificate;
 
 /** The paths of HAProxy's files. HAProxy also uses the paths as the names of maps and certificates at its socket. */
 record ProxyFiles(Path directory) {
+
+    /** The name does not depend on the node's ID, so the daemon also finds a proxy from an earlier swarm. */
+    static ProxyFiles of(NodeConfig config) {
+        String id = Texts.digest(config.stateDir().toAbsolutePath().normalize().toString());
+        return new ProxyFiles(TmpfsLocations.find().resolve("skep-ingress-" + id));
+    }
 
     /** Creates the directory, which only the daemon's user may enter. */
     void create() throws IOException {

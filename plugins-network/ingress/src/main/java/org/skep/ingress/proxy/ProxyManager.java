@@ -64,6 +64,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
 
     private final NodeResources resources;
     private final SwarmNetworks networks;
+    private final NodeConfig config;
     private final String nodeId;
     private final String dashboardAddress;
     private final AtomicBoolean updateScheduled = new AtomicBoolean();
@@ -96,6 +97,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
             @Reference NodeConfig config) {
         this.resources = resources;
         this.networks = networks;
+        this.config = config;
         nodeId = membership.nodeId();
         InetSocketAddress dashboard = config.uiAddress();
         dashboardAddress =
@@ -276,7 +278,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
 
     private ProxyFiles files() {
         if (files.isEmpty()) {
-            files = Optional.of(new ProxyFiles(TmpfsLocations.find().resolve("skep-ingress-" + nodeId)));
+            files = Optional.of(ProxyFiles.of(config));
         }
         return files.get();
     }

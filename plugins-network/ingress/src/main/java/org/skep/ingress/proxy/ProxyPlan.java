@@ -45,7 +45,7 @@ record ProxyPlan(
                 RouteAction action = RouteAction.of(binding);
                 routes.put(binding.route().address() + "/", action);
                 if (action.hasPool()) {
-                    pools.computeIfAbsent(action.pool(), pool -> servers.of(binding.serviceId(), binding.route()));
+                    pools.computeIfAbsent(action.pool(), pool -> servers.of(binding));
                 }
             }
         }

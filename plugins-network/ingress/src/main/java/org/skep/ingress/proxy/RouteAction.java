@@ -1,6 +1,8 @@
 package org.skep.ingress.proxy;
 
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.route.Site;
 
@@ -8,7 +10,7 @@ import org.skep.ingress.route.Site;
  * What the proxy does with the requests of a route. The map of routes stores the action as
  * {@code BACKEND|STRIP|REDIRECT|POOL}, with a hyphen for a missing field.
  *
- * @param pool identifies the service, port and protocol; {@link #NONE} for a redirect and for the dashboard
+ * @param pool identifies the service, ports and protocols; {@link #NONE} for a redirect and for the dashboard
  * @param redirect the target of a redirect, or {@link #NONE}
  */
 record RouteAction(String pool, int strippedSegments, String redirect) {
@@ -17,7 +19,10 @@ record RouteAction(String pool, int strippedSegments, String redirect) {
 
     static RouteAction of(Site.Binding binding) {
         Route route = binding.route();
-        String pool = route.port() == 0 ? NONE : binding.serviceId() + ":" + route.port() + (route.h2c() ? ":h2c" : "");
+        String targets = Stream.concat(Stream.of(route), binding.earlierRoutes().stream())
+                .map(form -> ":" + form.port() + (form.h2c() ? ":h2c" : ""))
+                .collect(Collectors.joining());
+        String pool = route.port() == 0 ? NONE : binding.serviceId() + targets;
         return new RouteAction(pool, route.strippedSegments(), route.redirect().isEmpty() ? NONE : route.redirect());
     }
 

@@ -10,6 +10,7 @@ import org.skep.api.network.NetworkMap;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.route.RouteParser;
+import org.skep.ingress.route.Site;
 
 /** Finds the addresses at which this node reaches the serving tasks of services. */
 final class TaskServers {
@@ -32,9 +33,9 @@ final class TaskServers {
                 .findFirst();
     }
 
-    Set<Server> of(String serviceId, Route route) {
-        return tasksByService.getOrDefault(serviceId, List.of()).stream()
-                .flatMap(task -> server(task, route).stream())
+    Set<Server> of(Site.Binding binding) {
+        return tasksByService.getOrDefault(binding.serviceId(), List.of()).stream()
+                .flatMap(task -> server(task, binding.routeFor(task.routePorts())).stream())
                 .collect(Collectors.toSet());
     }
 

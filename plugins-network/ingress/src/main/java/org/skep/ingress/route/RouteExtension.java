@@ -14,6 +14,7 @@ import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
+import org.skep.ingress.IngressSettings;
 
 /** Declares and validates the route option, and explains a service's routes. */
 @Component(service = ServiceExtension.class)
@@ -37,12 +38,17 @@ public final class RouteExtension implements ServiceExtension {
     }
 
     @Override
-    public Map<Integer, String> reservedPorts() {
+    public Map<Integer, String> reservedPorts(List<ServiceDefinition> services) {
+        SwarmView view = swarm.localView();
+        // The change that removes the last route may publish the ports. The first route is checked by validate.
+        boolean keepsRoutes = ProxySettings.of(view).isPresent()
+                && (IngressSettings.dashboard(view).isPresent()
+                        || services.stream().anyMatch(service -> service.option(Route.OPTION)
+                                .isPresent()));
         Map<Integer, String> ports = new HashMap<>();
-        ProxySettings.of(swarm.localView()).ifPresent(settings -> {
-            ports.put(settings.httpPort(), "HTTP routes");
-            ports.put(settings.httpsPort(), "HTTP routes");
-        });
+        if (keepsRoutes) {
+            IngressSettings.ports(view).forEach(port -> ports.put(port, "HTTP routes"));
+        }
         return ports;
     }
 

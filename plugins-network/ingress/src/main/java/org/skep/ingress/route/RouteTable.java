@@ -4,7 +4,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.ServiceInfo;
@@ -25,10 +26,9 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
     private record Candidate(Site.Binding binding, boolean served, Instant createdAt) {}
 
     public static RouteTable of(SwarmView view) {
-        Set<String> served = Site.stored(view).stream()
+        Map<String, Site.Binding> served = Site.stored(view).stream()
                 .flatMap(site -> site.bindings().stream())
-                .map(RouteTable::key)
-                .collect(Collectors.toSet());
+                .collect(Collectors.toMap(RouteTable::key, binding -> binding));
         List<Ignored> ignored = new ArrayList<>();
         List<Candidate> candidates = new ArrayList<>();
         for (ServiceInfo service : view.services()) {
@@ -36,7 +36,9 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
                 try {
                     RouteValidator.checkMode(service.definition());
                     Site.Binding binding = new Site.Binding(service.id(), service.name(), RouteParser.parse(text));
-                    candidates.add(new Candidate(binding, served.contains(key(binding)), service.createdAt()));
+                    Optional<Site.Binding> previous = Optional.ofNullable(served.get(key(binding)));
+                    Site.Binding next = previous.map(binding::replacing).orElse(binding);
+                    candidates.add(new Candidate(next, previous.isPresent(), service.createdAt()));
                 } catch (SkepException e) {
                     ignored.add(new Ignored(service.name(), Texts.line(text), e.getMessage()));
                 }

@@ -17,10 +17,29 @@ public final class RouteValidator {
         checkMode(service);
         SiteBuilder sites = sitesOf(others, IngressSettings.dashboard(view));
         for (String text : service.values(Route.OPTION)) {
-            sites.add(new Site.Binding("", service.name(), RouteParser.parse(text)));
+            Route route = RouteParser.parse(text);
+            sites.add(new Site.Binding("", service.name(), route));
+            view.get(Site.TYPE, route.host()).ifPresent(site -> checkKeepsTls(service.name(), route, site, others));
         }
         checkPorts(IngressSettings.ports(view), List.of(service));
-        checkPorts(IngressSettings.ports(view), others);
+        // From the first route on, the ports are reserved.
+        if (ProxySettings.of(view).isEmpty()) {
+            checkPorts(IngressSettings.ports(view), others);
+        }
+    }
+
+    /** A service that joins a running site must not replace or remove the site's certificate. */
+    private static void checkKeepsTls(String serviceName, Route route, Site site, List<ServiceDefinition> others) {
+        List<String> owners =
+                site.bindings().stream().map(Site.Binding::serviceName).toList();
+        if (route.tls().orElse(site.tls()).equals(site.tls()) || owners.contains(serviceName)) {
+            return;
+        }
+        for (ServiceDefinition other : others) {
+            if (owners.contains(other.name())) {
+                throw SiteBuilder.tlsConflict(site.host(), site.tls(), "service " + other.name());
+            }
+        }
     }
 
     public static void checkDashboard(Route route, SwarmView view) {

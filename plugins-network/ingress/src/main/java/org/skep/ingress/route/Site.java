@@ -1,6 +1,7 @@
 package org.skep.ingress.route;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.SwarmView;
@@ -15,8 +16,36 @@ public record Site(String host, Tls tls, List<Binding> bindings) {
         bindings = List.copyOf(bindings);
     }
 
-    /** A route and its service. The ID and the name of the service are empty for the dashboard. */
-    public record Binding(String serviceId, String serviceName, Route route) {
+    /**
+     * A route and its service. The ID and the name of the service are empty for the dashboard.
+     *
+     * @param earlierRoutes the route's earlier forms with other ports, newest first, for the tasks that an update has
+     *     not replaced yet
+     */
+    public record Binding(String serviceId, String serviceName, Route route, List<Route> earlierRoutes) {
+
+        private static final int MAX_EARLIER_ROUTES = 3;
+
+        public Binding(String serviceId, String serviceName, Route route) {
+            this(serviceId, serviceName, route, List.of());
+        }
+
+        /** Returns this binding with the earlier forms of the binding that it replaces. */
+        Binding replacing(Binding previous) {
+            List<Route> earlier = Stream.concat(Stream.of(previous.route), previous.earlierRoutes.stream())
+                    .filter(other -> other.port() != 0 && other.port() != route.port())
+                    .limit(MAX_EARLIER_ROUTES)
+                    .toList();
+            return new Binding(serviceId, serviceName, route, earlier);
+        }
+
+        /** Returns the form of the route that applies to a task with these ports. */
+        public Route routeFor(List<Integer> taskPorts) {
+            return Stream.concat(Stream.of(route), earlierRoutes.stream())
+                    .filter(candidate -> taskPorts.contains(candidate.port()))
+                    .findFirst()
+                    .orElse(route);
+        }
 
         public boolean dashboard() {
             return serviceName.isEmpty();

@@ -48,11 +48,15 @@ final class SiteBuilder {
         }
         Optional<Tls> otherTls = other.route().tls();
         if (route.tls().isPresent() && otherTls.isPresent() && !route.tls().equals(otherTls)) {
-            throw SkepException.state(
-                    "ROUTE_TLS_CONFLICT",
-                    route.host() + " already has tls=" + otherTls.get() + " from " + other.owner(),
-                    "a host name has one certificate, so set tls in only one of its routes");
+            throw tlsConflict(route.host(), otherTls.get(), other.owner());
         }
+    }
+
+    static SkepException tlsConflict(String host, Tls tls, String owner) {
+        return SkepException.state(
+                "ROUTE_TLS_CONFLICT",
+                host + " already has tls=" + tls + " from " + owner,
+                "a host name has one certificate, so omit tls from the new route");
     }
 
     private static SkepException limitReached(Route route, String limit) {

@@ -160,6 +160,17 @@ class AcmeControllerTest {
     }
 
     @Test
+    void rateLimitDelaysTheOrdersOfOtherHostNames() {
+        ca.rateLimited = true;
+        swarm.deploy(TestService.replicated("web", 1).option(Route.OPTION, "a.example.com:80 b.example.com:80"));
+        swarm.advance(ORDER_TIME);
+        assertThat(ca.orders).hasSize(1);
+
+        swarm.advance(Duration.ofMinutes(1));
+        assertThat(ca.orders).hasSize(2);
+    }
+
+    @Test
     void keepsTheCertificateWhileTheCaIsDown() throws InterruptedException {
         deployAndWait();
         HostCertificate first = info().certificate().orElseThrow();

@@ -3,6 +3,7 @@ package org.skep.ingress.proxy;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -73,6 +74,10 @@ final class EchoTask implements AutoCloseable {
                 for (String line = in.readLine(); line != null; line = in.readLine()) {
                     write(connection, line + "\n");
                 }
+            } else if (head.contains("text/event-stream")) {
+                write(connection, "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\ndata: " + name + "\n\n");
+                // Keep the response open until the client leaves.
+                in.transferTo(Writer.nullWriter());
             } else {
                 String body = name + " received " + head;
                 write(connection, "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: " + body.length());

@@ -226,6 +226,26 @@ class HaproxyTest {
     }
 
     @Test
+    void forwardsAnEventBeforeTheResponseEnds() throws Exception {
+        apply();
+        try (Socket socket = connect(httpPort)) {
+            BufferedReader in = EchoTask.reader(socket);
+            EchoTask.write(socket, "GET / HTTP/1.0\r\nHost: a.test\r\nAccept: text/event-stream\r\n\r\n");
+
+            assertThat(EchoTask.readHead(in)).contains(" 200 ", "text/event-stream");
+            assertThat(in.readLine()).isEqualTo("data: first");
+        }
+    }
+
+    @Test
+    void explainsARouteWithoutTasks() throws Exception {
+        tasks.clear();
+        apply();
+
+        assertThat(get("a.test", "/")).startsWith("HTTP/1.1 503 ").contains("No task accepts connections");
+    }
+
+    @Test
     void keepsServingIfANewPortIsInUse() throws Exception {
         apply();
         try (ServerSocket taken = new ServerSocket(0)) {

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.runtime.PublishedPort;
-import org.skep.ingress.route.Route;
 import org.skep.ingress.route.RouteParser;
+import org.skep.ingress.route.Site;
 
 class TaskServersTest {
 
-    private static final Route ROUTE = RouteParser.parse("a.test:80");
+    private static final Site.Binding BINDING = new Site.Binding("web", "web", RouteParser.parse("a.test:80"));
 
     private static NetworkMap.Task task(String id, String nodeId, boolean serving, List<PublishedPort> hostPorts) {
         NetworkMap.Attachment attachment = new NetworkMap.Attachment(Optional.of("10.0.0.5/16"), List.of());
@@ -43,7 +43,7 @@ class TaskServersTest {
     void usesOverlayAddressesAndHostPortsOfServingTasks() {
         TaskServers servers = new TaskServers(map(), Optional.of("169.254.51.1"));
 
-        assertThat(servers.of("web", ROUTE))
+        assertThat(servers.of(BINDING))
                 .containsExactlyInAnyOrder(
                         new Server("container", "10.0.0.5", 80, "169.254.51.1", false),
                         new Server("process", "192.0.2.1", 31000, "", false));
@@ -54,7 +54,7 @@ class TaskServersTest {
     void hostWithoutOverlayNetworksReachesOnlyHostPorts() {
         TaskServers servers = new TaskServers(map(), Optional.empty());
 
-        assertThat(servers.of("web", ROUTE)).extracting(Server::taskId).containsExactly("process");
+        assertThat(servers.of(BINDING)).extracting(Server::taskId).containsExactly("process");
         assertThat(servers.hasUnreachableTask("web")).isTrue();
     }
 }

@@ -63,14 +63,18 @@ class RoutesTest {
 
     @Test
     void publishesRoutesAndReservesPortsOnlyWhileARouteExists() {
-        assertThat(extension.reservedPorts()).isEmpty();
+        assertThat(extension.reservedPorts(List.of())).isEmpty();
 
         swarm.deploy(routed("web", "a.test:80 b.test:80"));
         swarm.deploy(routed("api", "a.test/api:9000,tls=off"));
 
         assertThat(served()).containsExactly("a.test web", "a.test/api api", "b.test web");
         assertThat(Site.stored(swarm.view())).extracting(Site::tls).containsExactly(Tls.OFF, Tls.INTERNAL);
-        assertThat(extension.reservedPorts()).containsOnlyKeys(80, 443);
+        assertThat(extension.reservedPorts(RouteValidator.definitions(swarm.view())))
+                .containsOnlyKeys(80, 443);
+        assertThat(extension.reservedPorts(List.of()))
+                .as("when the last route is removed")
+                .isEmpty();
 
         swarm.removeService("web");
         swarm.removeService("api");
@@ -93,6 +97,27 @@ class RoutesTest {
         swarm.deploy(routed("web", "b.test:80 c.test/x:80"));
         finishUpdate();
         assertThat(runningTasks(id)).extracting(TaskInfo::id).containsExactly(attached.id());
+    }
+
+    @Test
+    void oldTasksKeepTheirPortWhenARouteChanges() {
+        swarm.deploy(routed("web", "a.test:80"));
+        swarm.deploy(routed("web", "a.test:90,protocol=h2c"));
+
+        Site.Binding binding = Site.stored(swarm.view()).get(0).bindings().get(0);
+        assertThat(binding.routeFor(List.of(80))).isEqualTo(RouteParser.parse("a.test:80"));
+        assertThat(binding.routeFor(List.of(80, 90))).isEqualTo(binding.route());
+    }
+
+    @Test
+    void onlyAServiceOfASiteChangesItsCertificate() {
+        swarm.deploy(routed("web", "a.test:80"));
+
+        assertThatThrownBy(() -> validate(routed("api", "a.test/api:80,tls=off")))
+                .hasMessage("a.test already has tls=internal from service web");
+        assertThatCode(() ->
+                        extension.validate(routed("web", "a.test:80,tls=off").definition(), List.of()))
+                .doesNotThrowAnyException();
     }
 
     @Test

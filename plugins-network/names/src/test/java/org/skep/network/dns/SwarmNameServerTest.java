@@ -208,7 +208,8 @@ class SwarmNameServerTest {
                 only.hostPorts(),
                 only.serving(),
                 only.nameServers(),
-                true));
+                true,
+                List.of()));
         assertThat(addresses(resolve("example.org")))
                 .as("with a bridge network")
                 .containsExactly("192.0.2.1");

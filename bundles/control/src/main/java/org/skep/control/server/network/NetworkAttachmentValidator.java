@@ -7,6 +7,7 @@ import org.skep.api.network.Cidr;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.control.server.ControlErrors;
 import org.skep.control.server.ErrorValues;
+import org.skep.protocol.HttpRoutes;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.ServiceSpec;
@@ -22,6 +23,13 @@ public final class NetworkAttachmentValidator {
             throw invalid(
                     "service cannot be attached to the ingress network " + NetworkOperations.name(network),
                     "publish a port instead");
+        }
+        String name = NetworkOperations.name(network);
+        boolean exclusive = name.equals(PredefinedNetworks.HOST) || name.equals(PredefinedNetworks.NONE);
+        if (exclusive && HttpRoutes.hasTargetPort(service.getAnnotations())) {
+            throw invalid(
+                    "a service on network " + name + " cannot have HTTP routes",
+                    "remove the network, because routes use the ingress network");
         }
         if (network.getPendingDelete()) {
             throw SkepException.state(

@@ -3,6 +3,7 @@ package org.skep.control.server.service;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,6 @@ import org.skep.control.plugin.PluginService;
 import org.skep.control.plugin.PluginServices;
 import org.skep.control.plugin.ServiceOptions;
 import org.skep.control.server.ManagerStore;
-import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.store.View;
@@ -115,53 +115,53 @@ public final class ServiceExtensions implements ServiceOptions {
                     }
                 }
             }
-            specs.forEach(spec -> checkReservedPorts(extension, spec, store));
         }
+        checkReservedPorts(store.view(), specs, removed);
     }
 
-    private static void checkReservedPorts(
-            PluginService<ServiceExtension> extension, ServiceSpec spec, ManagerStore store) {
-        List<Integer> ports = publishedTcpPorts(spec);
-        if (ports.isEmpty()) {
-            return;
-        }
-        Map<Integer, String> reserved = reservedPorts(extension);
-        for (int port : ports) {
-            if (reserved.containsKey(port) && !isPublished(name(spec), port, store.view())) {
-                throw SkepException.state(
-                        "PORT_CONFLICT",
-                        "service " + name(spec) + ": port " + port + " is already in use by " + reserved.get(port),
-                        "publish another port");
+    /**
+     * Rejects newly published ports that an extension has reserved. A faulty plug-in cannot make this check fail, so
+     * the check also applies to rollbacks.
+     */
+    public void checkReservedPorts(View view, List<ServiceSpec> specs, Predicate<ServiceSpec> removed) {
+        List<ServiceDefinition> services = new LazyList(() -> afterChange(specs, removed, view));
+        for (ServiceSpec spec : specs) {
+            List<Integer> added = addedPorts(spec, view);
+            Map<Integer, String> reserved = added.isEmpty() ? Map.of() : reservedPorts(services);
+            for (int port : added) {
+                if (reserved.containsKey(port)) {
+                    throw SkepException.state(
+                            "PORT_CONFLICT",
+                            "service " + name(spec) + ": port " + port + " is already in use by " + reserved.get(port),
+                            "publish another port");
+                }
             }
         }
     }
 
-    private static boolean isPublished(String serviceName, int port, View view) {
-        return view.services()
-                .named(serviceName)
-                .filter(service -> publishedTcpPorts(service.getSpec()).contains(port))
-                .isPresent();
+    private static List<Integer> addedPorts(ServiceSpec spec, View view) {
+        List<Integer> ports = new ArrayList<>(new SpecDefinition(spec).publishedPorts());
+        view.services()
+                .named(name(spec))
+                .ifPresent(service -> ports.removeAll(new SpecDefinition(service.getSpec()).publishedPorts()));
+        return ports;
     }
 
-    private static List<Integer> publishedTcpPorts(ServiceSpec spec) {
-        return spec.getEndpoint().getPortsList().stream()
-                .filter(port -> port.getProtocol() == PortConfig.Protocol.TCP && port.getPublishedPort() != 0)
-                .map(PortConfig::getPublishedPort)
-                .toList();
-    }
-
-    /** Ignores a failure, so that a broken plug-in does not block services that do not use the plug-in. */
-    private static Map<Integer, String> reservedPorts(PluginService<ServiceExtension> extension) {
-        try {
-            return extension
-                    .start(service -> Map.copyOf(service.reservedPorts()))
-                    .getOrCancel();
-        } catch (SkepException e) {
-            if (Thread.currentThread().isInterrupted()) {
-                throw e;
+    private Map<Integer, String> reservedPorts(List<ServiceDefinition> services) {
+        Map<Integer, String> reserved = new HashMap<>();
+        for (PluginService<ServiceExtension> extension : extensions.all()) {
+            try {
+                reserved.putAll(extension
+                        .start(service -> Map.copyOf(service.reservedPorts(services)))
+                        .getOrCancel());
+            } catch (SkepException e) {
+                // A faulty plug-in must not block services that do not use the plug-in.
+                if (Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
             }
-            return Map.of();
         }
+        return reserved;
     }
 
     private static boolean hasAnyOption(ServiceSpec spec, List<ServiceOption> options) {
@@ -189,12 +189,18 @@ public final class ServiceExtensions implements ServiceOptions {
 
     private static List<ServiceDefinition> others(
             ServiceSpec spec, List<ServiceSpec> specs, Predicate<ServiceSpec> removed, View view) {
+        return afterChange(specs, removed, view).stream()
+                .filter(other -> !other.name().equals(name(spec)))
+                .toList();
+    }
+
+    private static List<ServiceDefinition> afterChange(
+            List<ServiceSpec> specs, Predicate<ServiceSpec> removed, View view) {
         Set<String> replaced = specs.stream().map(ServiceExtensions::name).collect(Collectors.toSet());
         Stream<ServiceSpec> unchanged = view.services().all().stream()
                 .map(Service::getSpec)
                 .filter(other -> !replaced.contains(name(other)) && !removed.test(other));
         return Stream.concat(unchanged, specs.stream())
-                .filter(other -> !name(other).equals(name(spec)))
                 .<ServiceDefinition>map(SpecDefinition::new)
                 .toList();
     }

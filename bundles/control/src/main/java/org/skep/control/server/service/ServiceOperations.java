@@ -180,6 +180,14 @@ public final class ServiceOperations {
     }
 
     public Service rollback(String id, long version, OptionalLong revision, Requester by) {
+        store.requireLeader();
+        View view = store.view();
+        // Plug-ins cannot be called in the transaction, which rejects any other version of the service.
+        view.services()
+                .get(id)
+                .filter(service -> service.getMeta().getVersion().getIndex() == version)
+                .map(service -> target(view, service, revision).getSpec())
+                .ifPresent(spec -> extensions.checkReservedPorts(view, List.of(spec), other -> false));
         return readBack(store.update(tx -> {
             Service service = getAtVersion(tx, id, version);
             Revision target = target(tx, service, revision);

@@ -43,6 +43,7 @@ public record SpecDefinition(ServiceSpec spec) implements ServiceDefinition {
     @Override
     public List<Integer> publishedPorts() {
         return spec.getEndpoint().getPortsList().stream()
+                .filter(port -> port.getProtocol() == PortConfig.Protocol.TCP)
                 .map(PortConfig::getPublishedPort)
                 .filter(port -> port != 0)
                 .toList();

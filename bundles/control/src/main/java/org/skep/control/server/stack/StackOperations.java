@@ -119,6 +119,9 @@ public final class StackOperations {
         // As with the rollback of a service, a faulty plug-in must not block the return to an earlier revision.
         if (request.rollbackTo() == 0) {
             extensions.validate(store, request.spec().getServicesList(), service -> isPruned(service, request));
+        } else {
+            extensions.checkReservedPorts(
+                    store.view(), request.spec().getServicesList(), service -> isPruned(service, request));
         }
         List<Network> stackNetworks = request.spec().getNetworksList().stream()
                 .map(StackValidator::withDefaultDriver)

@@ -15,6 +15,7 @@ import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceOperations;
 import org.skep.protocol.IPAMConfig;
 import org.skep.protocol.Network;
+import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.Node;
 import org.skep.protocol.PortConfig.PublishMode;
@@ -222,6 +223,20 @@ class OverlayValidationTest {
         services.remove(web.getId());
         networks.remove("ingress");
         networks.create(ingress("second"));
+    }
+
+    @Test
+    void routesRequireATaskThatCanJoinTheIngressNetwork() {
+        ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+        spec.getAnnotationsBuilder().putLabels("skep.route", "a.test:80");
+        Network.Builder host = Network.newBuilder();
+        host.getSpecBuilder().getAnnotationsBuilder().setName("host");
+        NetworkAttachmentConfig attachment = NetworkAttachmentConfig.getDefaultInstance();
+
+        assertRefused(
+                "INVALID_NETWORK",
+                "on network host cannot have HTTP routes",
+                () -> NetworkAttachmentValidator.check(attachment, host.build(), spec.build()));
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.skep.control.testing.Users.ANN;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,8 +72,8 @@ class ServiceExtensionsTest {
         }
 
         @Override
-        public Map<Integer, String> reservedPorts() {
-            return Map.of(443, "routes");
+        public Map<Integer, String> reservedPorts(List<ServiceDefinition> all) {
+            return all.stream().anyMatch(service -> service.name().equals("site")) ? Map.of(443, "routes") : Map.of();
         }
 
         @Override
@@ -127,12 +128,26 @@ class ServiceExtensionsTest {
         PortConfig tcp = ManagerFixture.port(443, PortConfig.PublishMode.HOST);
         ServiceSpec.Builder spec = spec("web").toBuilder();
         spec.getEndpointBuilder().addPorts(tcp);
+        services.create(spec("site"), ANN);
 
         assertRefused(
                 "PORT_CONFLICT", "port 443 is already in use by routes", () -> services.create(spec.build(), ANN));
 
         spec.getEndpointBuilder().setPorts(0, tcp.toBuilder().setProtocol(PortConfig.Protocol.UDP));
         assertThat(services.create(spec.build(), ANN).getSpec().hasEndpoint()).isTrue();
+    }
+
+    @Test
+    void rejectsRollbackToReservedPort() {
+        ServiceSpec.Builder spec = spec("web").toBuilder();
+        spec.getEndpointBuilder().addPorts(ManagerFixture.port(443, PortConfig.PublishMode.HOST));
+        Service created = services.create(spec.build(), ANN);
+        String id = created.getId();
+        Service updated = services.update(id, created.getMeta().getVersion().getIndex(), spec("web"), ANN);
+        long version = updated.getMeta().getVersion().getIndex();
+        services.create(spec("site"), ANN);
+
+        assertRefused("PORT_CONFLICT", "port 443", () -> services.rollback(id, version, OptionalLong.empty(), ANN));
     }
 
     @Test
