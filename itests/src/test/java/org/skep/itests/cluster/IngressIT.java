@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.Distribution;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.PebbleServer;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -95,11 +98,7 @@ class IngressIT {
             eventually(
                     "the certificate is renewed", () -> !presentedCertificate().equals(first));
 
-            for (VirtualHost host : hosts.all()) {
-                host.skepd().stop();
-                host.skepd().start();
-                swarm.awaitHealthy();
-            }
+            upgrade();
             // The new route shows that the restarted daemon controls the proxy again.
             swarm.skep("service update --detach --route-add plain.test:80,tls=off web");
             eventually(
@@ -110,6 +109,15 @@ class IngressIT {
         }
         assertThat(statuses.join()).containsOnly("200");
         assertThat(proxyProcesses(worker)).hasSize(1).isEqualTo(proxy);
+    }
+
+    /** Restarts each daemon. */
+    private void upgrade() {
+        swarm.skep("swarm upgrade " + Distribution.unpack().archive("0.99.0", manager.home()));
+        SwarmFixture.awaitValue("both hosts are upgraded", Duration.ofMinutes(5), () -> Optional.of(
+                        table(manager, "swarm upgrade", "State", "Version"))
+                .filter(rows -> rows.stream().allMatch(List.of("Done", "0.99.0")::equals)));
+        swarm.awaitHealthy();
     }
 
     private void servesTheDashboard() throws IOException {
@@ -132,6 +140,7 @@ class IngressIT {
     private void survivesTheLossOfAHost() {
         assertThat(worker.skepd().log()).doesNotContain("PRIVATE KEY");
         worker.powerOff();
+        Instant lost = Instant.now();
         String root = pebbleRoot.toString();
         String url = "https://" + SITE + "/?[1-10]";
         eventually("the manager uses only reachable tasks", () -> {
@@ -139,6 +148,9 @@ class IngressIT {
             Result result = curl(manager, SITE, "--cacert", root, "--max-time", "2", "--fail", "--fail-early", url);
             return result.status() == 0;
         });
+        System.out.printf(
+                "all requests succeeded %d ms after the loss of a host%n",
+                Duration.between(lost, Instant.now()).toMillis());
     }
 
     private static String status(Path root, String... arguments) {

@@ -69,7 +69,9 @@ public final class Pem {
 
     private static List<Object> objects(String text) throws CertificateException {
         List<Object> objects = new ArrayList<>();
-        try (PEMParser parser = new PEMParser(new StringReader(text))) {
+        // PEM is ASCII. Removing the other characters removes byte order marks, and the zero bytes of UTF-16.
+        String ascii = text.replaceAll("[^\\x20-\\x7e\\n]", "");
+        try (PEMParser parser = new PEMParser(new StringReader(ascii))) {
             for (Object object = parser.readObject(); object != null; object = parser.readObject()) {
                 objects.add(object);
             }

@@ -3,6 +3,8 @@ package org.skep.ingress.certificate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
@@ -13,6 +15,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.alert.Condition;
 import org.skep.ingress.monitor.IngressConditions;
 import org.skep.ingress.route.Route;
@@ -77,6 +81,18 @@ class CertificateTest {
 
         X509Certificate renewed = Pem.certificates(certificate().chain()).get(0);
         assertThatCode(() -> renewed.verify(root.getPublicKey())).doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void readsASecretWithAByteOrderMarkAndCrlf(String charset) throws GeneralSecurityException {
+        deploy(",tls=secret:cert");
+        HostCertificate own = fromOtherCa(HOST, Duration.ofDays(30));
+        byte[] saved = ("\uFEFF" + pem(own).replace("\n", "\r\n")).getBytes(Charset.forName(charset));
+
+        swarm.setSecret("cert", new String(saved, StandardCharsets.UTF_8));
+
+        assertThat(certificate().chain()).isEqualTo(own.chain());
     }
 
     @Test
