@@ -2,6 +2,7 @@ package org.skep.runtime.docker.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.exception.ConflictException;
+import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import java.io.File;
 import java.io.IOException;
@@ -89,9 +90,9 @@ public record ImageCleaner(
         for (PulledImages.Entry entry : entries) {
             if (kept.contains(entry.id())) {
                 pulled.markUsed(entry.id(), now);
-            } else if (full && entry.lastUsed().isBefore(now.minus(MIN_AGE))) {
-                remove(entry);
-                full = usedPercent.applyAsInt(root) > LOW_PERCENT;
+            } else {
+                cleanUnused(entry, full && entry.lastUsed().isBefore(now.minus(MIN_AGE)));
+                full = full && usedPercent.applyAsInt(root) > LOW_PERCENT;
             }
         }
         // This write comes last, because it can fail on a full disk.
@@ -126,10 +127,17 @@ public record ImageCleaner(
         return container.path("Labels").path(TASK_NAME_LABEL).asText().contains(".pre-start-");
     }
 
-    private void remove(PulledImages.Entry entry) throws IOException, InterruptedException {
+    /**
+     * Removes the image if {@code needsSpace} is set. Always deletes the record of an image that is gone, because a user
+     * may add the same image later.
+     */
+    private void cleanUnused(PulledImages.Entry entry, boolean needsSpace) throws IOException, InterruptedException {
         try {
             List<String> tags = new ArrayList<>();
             get("/images/" + entry.id() + "/json").path("RepoTags").forEach(tag -> tags.add(tag.asText()));
+            if (!needsSpace) {
+                return;
+            }
             // The containerd image store lists digest references as tags.
             if (tags.stream()
                     .anyMatch(tag -> !tag.contains("@") && !entry.names().contains(tag))) {
@@ -144,6 +152,9 @@ public record ImageCleaner(
             LOG.debug("Image {} is already removed", entry.id());
         } catch (ConflictException e) {
             LOG.debug("Image {} is in use: {}", entry.id(), EngineErrors.toLine(e));
+            return;
+        } catch (DockerException e) {
+            LOG.warn("Cannot clean up the image {}: {}", entry.id(), EngineErrors.toLine(e));
             return;
         }
         pulled.remove(entry.id());

@@ -153,16 +153,17 @@ public final class ImagePuller {
 
     private void pull(String image, String registryAuth, Duration startTimeout) throws InterruptedException {
         engine.probe();
+        Optional<String> previousId =
+                pulled.isPresent() ? findId(SwarmImageTransfer.localName(image)) : Optional.empty();
         if (SwarmImageName.hasHost(image)) {
             String localName = swarmImages.pull(image, (source, auth) -> download(image, source, auth, startTimeout));
             recordPull(localName, Optional.empty());
             if (!image.contains("@")) {
-                // The pull has also added the tag, which must not count as a user's tag.
-                recordPull(SwarmImageTransfer.localName(image), Optional.empty());
+                // The pull has also set the tag.
+                recordPull(SwarmImageTransfer.localName(image), previousId);
             }
             return;
         }
-        Optional<String> previousId = pulled.isPresent() ? findId(image) : Optional.empty();
         download(image, image, registryAuth, startTimeout);
         recordPull(image, previousId);
     }
@@ -174,7 +175,11 @@ public final class ImagePuller {
         }
         Optional<String> id = findId(image);
         if (id.isPresent() && !id.equals(previousId)) {
-            pulled.get().add(id.get(), RegistryClient.withDefaultTag(image).replaceFirst(DEFAULT_REGISTRY_PREFIX, ""));
+            String name = RegistryClient.withDefaultTag(image).replaceFirst(DEFAULT_REGISTRY_PREFIX, "");
+            // A user's tag remains the user's when a pull moves the tag. The image is then recorded only by its ID,
+            // and is kept while it has the tag.
+            boolean isUserTag = previousId.isPresent() && !pulled.get().hasName(previousId.get(), name);
+            pulled.get().add(id.get(), isUserTag ? id.get() : name);
         }
     }
 

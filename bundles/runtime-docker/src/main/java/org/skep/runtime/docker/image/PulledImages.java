@@ -53,6 +53,15 @@ public record PulledImages(Path directory) {
         }
     }
 
+    /** Whether Skep gave the image this name. Returns false if the record cannot be read. */
+    public boolean hasName(String id, String name) {
+        try {
+            return Files.readAllLines(directory.resolve(id)).contains(name);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Returns the images, least recently used first. */
     List<Entry> list() throws IOException {
         if (!Files.isDirectory(directory)) {

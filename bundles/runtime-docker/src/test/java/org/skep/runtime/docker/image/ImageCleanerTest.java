@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +33,8 @@ class ImageCleanerTest {
 
     private final List<String> removed = new CopyOnWriteArrayList<>();
     private final Map<String, String> tags = new ConcurrentHashMap<>();
+    private final Map<String, Integer> statuses = new ConcurrentHashMap<>();
+    private volatile String pulledDigit = "1";
     private volatile String containers = "[]";
     private int usedPercent = 99;
     private HttpServer server;
@@ -48,10 +51,11 @@ class ImageCleanerTest {
             exchange.close();
         });
         server.createContext("/", exchange -> {
-            String response = respond(
-                    exchange.getRequestMethod(), exchange.getRequestURI().getPath());
+            String path = exchange.getRequestURI().getPath();
+            int status = statuses.getOrDefault(path.replaceFirst(".*sha256:(.).*", "$1"), 200);
+            String response = status == 200 ? respond(exchange.getRequestMethod(), path) : "{}";
             byte[] body = response.getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(200, body.length);
+            exchange.sendResponseHeaders(status, body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
         });
@@ -71,6 +75,13 @@ class ImageCleanerTest {
     }
 
     private String respond(String method, String path) {
+        if (path.endsWith("/images/create")) {
+            pulledDigit = String.valueOf(Integer.parseInt(pulledDigit) + 1);
+            return "{\"status\":\"Status: Downloaded newer image for app:latest\"}";
+        }
+        if (path.endsWith("/images/app:latest/json")) {
+            return "{\"Id\":\"" + id(pulledDigit) + "\"}";
+        }
         if (!path.contains("/images/")) {
             return path.endsWith("/containers/json") ? containers : "{}";
         }
@@ -161,5 +172,63 @@ class ImageCleanerTest {
         cleaner.clean();
 
         assertThat(removed).containsExactly("3");
+    }
+
+    @Test
+    void keepsAnImageThatAUserRemovedAndAddedAgain() throws Exception {
+        pull("1", 60);
+        usedPercent = 50;
+        statuses.put("1", 404);
+        cleaner.clean();
+        statuses.clear();
+        usedPercent = 99;
+
+        cleaner.clean();
+
+        assertThat(removed).isEmpty();
+    }
+
+    @Test
+    void continuesAfterAnEngineError() throws Exception {
+        pull("1", 60);
+        pull("2", 30);
+        statuses.put("1", 500);
+
+        cleaner.clean();
+
+        assertThat(removed).containsExactly("2");
+        assertThat(pulled.list()).extracting(PulledImages.Entry::id).containsExactly(id("1"));
+    }
+
+    /** Each pull moves {@code app:latest} to the next image, so image 3 has the tag and image 2 has no tag. */
+    private void pullLatestTwice() throws Exception {
+        EngineGateway engine = cleaner.engine();
+        ImagePuller puller = new ImagePuller(
+                engine, Duration.ofMinutes(1), new SwarmImageTransfer(engine, Optional::empty), Optional.of(pulled));
+        for (String digit : List.of("2", "3")) {
+            puller.pull("app:latest", "");
+            pulled.markUsed(id(digit), NOW.minus(Duration.ofHours(1)));
+        }
+        tags.put("2", "app@" + id("2"));
+        tags.put("3", "app:latest");
+    }
+
+    @Test
+    void keepsAUsersTagThatAPullMoved() throws Exception {
+        pullLatestTwice();
+
+        cleaner.clean();
+
+        assertThat(removed).containsExactly("2");
+    }
+
+    @Test
+    void removesItsOwnTagThatAPullMoved() throws Exception {
+        pulled.add(id("1"), "app:latest");
+        pullLatestTwice();
+
+        cleaner.clean();
+
+        assertThat(removed).containsExactlyInAnyOrder("2", "3");
     }
 }
