@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.Platform;
 import org.skep.protocol.PluginDescription;
@@ -143,6 +144,19 @@ public enum NodeFilter {
         @Override
         String explain(TaskRequirements requirements, String nodes) {
             return "skepd is too old for the task's host options on " + nodes;
+        }
+    },
+
+    STORED_IMAGE(Dependency.NODE) {
+        @Override
+        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+            return !requirements.nodeRequirements().storedImage()
+                    || info.node().getDescription().getFeatureLevel() >= FeatureLevel.EXTENSIONS;
+        }
+
+        @Override
+        String explain(TaskRequirements requirements, String nodes) {
+            return "stored images not supported on " + nodes + ": skepd is missing or too old";
         }
     },
 

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.skep.api.network.NetworkOptions;
+import org.skep.api.runtime.SwarmImageName;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Network;
@@ -24,6 +25,7 @@ import org.skep.store.View;
  * @param encrypted whether the task uses an encrypted network
  * @param secretsOrConfigs whether the task uses secrets or configs
  * @param hostOptions whether the task uses host options that swarm mode does not have
+ * @param storedImage whether the swarm stores the task's image
  * @param skepdFeature a feature of the task that a stock Docker Engine lacks
  */
 public record NodeRequirements(
@@ -31,6 +33,7 @@ public record NodeRequirements(
         boolean encrypted,
         boolean secretsOrConfigs,
         boolean hostOptions,
+        boolean storedImage,
         Optional<String> skepdFeature,
         List<Constraint> constraints,
         List<Platform> platforms) {
@@ -62,6 +65,7 @@ public record NodeRequirements(
                 container.hasHost()
                         || task.getEndpoint().getPortsList().stream()
                                 .anyMatch(port -> !port.getHostIp().isEmpty()),
+                SwarmImageName.hasHost(container.getImage()),
                 StockEngine.unsupportedFeature(task),
                 Constraint.parseAll(placement.getConstraintsList()),
                 placement.getPlatformsList());

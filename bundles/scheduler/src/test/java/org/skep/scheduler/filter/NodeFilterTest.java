@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.HostNetworking;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
@@ -321,6 +322,23 @@ class NodeFilterTest extends SchedulerFixture {
         assertThat(status(task("other", loopback(8081))).getState()).isEqualTo(TaskState.ASSIGNED);
         assertThat(status(task("all", hostPort(8080, PortConfig.Protocol.TCP))).getErr())
                 .contains("host-mode port already in use");
+    }
+
+    @Test
+    void waitsForNodeThatSupportsStoredImages() {
+        node("n1");
+        String id = task("web", task -> {
+            task.getSpecBuilder().getContainerBuilder().setImage("skep.internal/app:1");
+            return task;
+        });
+        assertThat(status(id).getErr())
+                .isEqualTo("no suitable node (stored images not supported on 1 node: skepd is missing or too old)");
+
+        change("n1", node -> {
+            node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.EXTENSIONS);
+            return node;
+        });
+        assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
     }
 
     private static UnaryOperator<Task.Builder> loopback(int port) {
