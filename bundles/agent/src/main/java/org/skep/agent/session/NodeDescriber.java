@@ -3,6 +3,9 @@ package org.skep.agent.session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,12 +47,16 @@ public final class NodeDescriber {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeDescriber.class);
 
+    /** Listing images is slow on some engines, and each change of the list is a Raft write of the node object. */
+    private static final Duration IMAGE_LIST_PERIOD = Duration.ofMinutes(5);
+
     private final NodeConfig config;
     private final DriverRegistry drivers;
     private final Supplier<List<JoinedContainer>> containers;
     private final BooleanSupplier hasTmpfs;
     private final Supplier<List<HostPlugin>> pluginStatuses;
     private final Supplier<HostVersion> upgradeStatus;
+    private final InstantSource clock;
     private final DiskUsage disk;
     private final AtomicReference<NodeCredentials> credentials = new AtomicReference<>();
     private final String bootId = BootId.read();
@@ -58,6 +65,7 @@ public final class NodeDescriber {
     private volatile Optional<RuntimeInfo> lastInfo = Optional.empty();
     private List<String> engineVolumeDrivers = List.of();
     private List<String> localImages = List.of();
+    private Instant nextImageList = Instant.MIN;
     private boolean runtimeUnavailable;
 
     /**
@@ -73,6 +81,18 @@ public final class NodeDescriber {
             BooleanSupplier hasTmpfs,
             Supplier<List<HostPlugin>> pluginStatuses,
             Supplier<HostVersion> upgradeStatus) {
+        this(config, drivers, containers, hasTmpfs, pluginStatuses, upgradeStatus, InstantSource.system());
+    }
+
+    NodeDescriber(
+            NodeConfig config,
+            DriverRegistry drivers,
+            Supplier<List<JoinedContainer>> containers,
+            BooleanSupplier hasTmpfs,
+            Supplier<List<HostPlugin>> pluginStatuses,
+            Supplier<HostVersion> upgradeStatus,
+            InstantSource clock) {
+        this.clock = clock;
         this.config = config;
         this.drivers = drivers;
         this.containers = containers;
@@ -213,6 +233,11 @@ public final class NodeDescriber {
     }
 
     private void queryLocalImages(NodeRuntime runtime) {
+        Instant now = clock.instant();
+        if (now.isBefore(nextImageList)) {
+            return;
+        }
+        nextImageList = now.plus(IMAGE_LIST_PERIOD);
         try {
             localImages = runtime.driver().localImages().stream().sorted().toList();
         } catch (RuntimeException | LinkageError e) {

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.skep.agent.DriverRegistry;
 import org.skep.api.network.HostNetworking;
@@ -126,7 +128,32 @@ class NodeDescriberTest {
         assertThat(describer.templateValues()).isEqualTo(new TaskTemplates.Place("host1", "linux", "s390x"));
     }
 
+    @Test
+    void listsImagesEveryFiveMinutes() {
+        Engine engine = new Engine();
+        DriverRegistry drivers = new DriverRegistry(config());
+        drivers.setRuntime(engine);
+        AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
+        NodeDescriber describer = new NodeDescriber(
+                config(), drivers, List::of, () -> true, List::of, HostVersion::getDefaultInstance, now::get);
+        assertThat(describer.describe().getLocalImagesList()).containsExactly("app:1");
+
+        engine.images = Set.of("app:2");
+        now.set(Instant.EPOCH.plusSeconds(299));
+        assertThat(describer.describe().getLocalImagesList()).containsExactly("app:1");
+
+        now.set(Instant.EPOCH.plusSeconds(300));
+        assertThat(describer.describe().getLocalImagesList()).containsExactly("app:2");
+    }
+
     private static final class Engine implements NodeRuntime, RuntimeDriver {
+        private Set<String> images = Set.of("app:1");
+
+        @Override
+        public Set<String> localImages() {
+            return images;
+        }
+
         @Override
         public String name() {
             return "docker";
