@@ -100,6 +100,9 @@ public final class EngineImages implements NodeImages, ImagePusher {
 
     @Override
     public void build(ImageBuild build, Consumer<String> output) throws InterruptedException {
+        for (String tag : build.tags()) {
+            SwarmImageName.of(tag).ifPresent(name -> SwarmImageTransfer.rejectReservedTag("build", name));
+        }
         engine.probe();
         BuildImageCmd command = engine.call(client -> client.buildImageCmd())
                 .withTags(new HashSet<>(build.tags()))

@@ -87,6 +87,16 @@ public final class SwarmImageTransfer {
         return image.reference().replace(':', '-');
     }
 
+    /** A tag that equals the {@link #localName} of a digest would replace the image of the tasks with that digest. */
+    static void rejectReservedTag(String operation, SwarmImageName image) {
+        if (image.digest().isEmpty() && DIGEST_TAG.matcher(image.tag()).matches()) {
+            throw SkepException.user(
+                    "IMAGE_INVALID",
+                    "cannot " + operation + " " + image + ": tags of the form sha256-HEX are reserved",
+                    "use another tag");
+        }
+    }
+
     private SwarmRegistry registry() {
         return registry.get()
                 .orElseThrow(() -> SkepException.state(
@@ -102,13 +112,7 @@ public final class SwarmImageTransfer {
     /** @return the local name that has the image's digest */
     String pull(String image, EnginePull enginePull) throws InterruptedException {
         SwarmImageName requested = SwarmImageName.parse(image);
-        if (requested.digest().isEmpty() && DIGEST_TAG.matcher(requested.tag()).matches()) {
-            // The tag would replace the image of the tasks that name this digest.
-            throw SkepException.user(
-                    "IMAGE_INVALID",
-                    "cannot pull " + image + ": tags of the form sha256-HEX are reserved",
-                    "use another tag");
-        }
+        rejectReservedTag("pull", requested);
         SwarmRegistry current = registry();
         SwarmImageName pinned;
         try {

@@ -40,9 +40,13 @@ class EngineImagesTest {
     }
 
     private void build(String dockerfile, String inline) throws InterruptedException {
+        build(List.of(IMAGE), dockerfile, inline);
+    }
+
+    private void build(List<String> tags, String dockerfile, String inline) throws InterruptedException {
         images.build(
                 new ImageBuild(
-                        List.of(IMAGE),
+                        tags,
                         context.toString(),
                         dockerfile,
                         inline,
@@ -111,5 +115,13 @@ class EngineImagesTest {
     void reportsMissingDockerfile() {
         assertThatThrownBy(() -> build("", ""))
                 .hasMessageContaining("cannot find the Dockerfile " + context.resolve("Dockerfile"));
+    }
+
+    @Test
+    void rejectsTheTagOfAStoredDigest() {
+        String reserved = "skep.internal/app:sha256-" + "a".repeat(64);
+
+        assertThatThrownBy(() -> build(List.of(IMAGE, reserved), "", ""))
+                .hasMessage("cannot build " + reserved + ": tags of the form sha256-HEX are reserved");
     }
 }
