@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -128,17 +129,27 @@ public final class ExtractedProject implements Sources, AutoCloseable {
     }
 
     /**
-     * Returns the location of a path of the project on this host. The path need not exist.
+     * Returns the location of a path of the project on this host, with symbolic links resolved. The path need not exist.
      *
-     * @throws IOException if the path, or a symbolic link in it, leads out of the project
+     * @throws IOException if the path, or a symbolic link in it, leads out of the project, or if such a link is broken
      */
     public Path locate(String path) throws IOException {
         Path directory = root.orElseThrow();
         Path file = inside(directory, path);
-        if (Files.exists(file) && !file.toRealPath().startsWith(directory)) {
-            throw outside(path);
+        Path existing = file;
+        while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
+            existing = existing.getParent();
         }
-        return file;
+        String name = directory.relativize(existing).toString();
+        // The target of a broken link could be a file of the host that appears after this check.
+        if (!Files.exists(existing)) {
+            throw new FileSystemException(name, null, "the symbolic link " + ValueException.shown(name) + " is broken");
+        }
+        Path real = existing.toRealPath();
+        if (!real.startsWith(directory)) {
+            throw outside(name);
+        }
+        return real.resolve(existing.relativize(file));
     }
 
     @Override

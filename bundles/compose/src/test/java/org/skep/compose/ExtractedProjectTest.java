@@ -51,7 +51,7 @@ class ExtractedProjectTest {
             project.extract(archive("./bin/run", "start>bin/run"));
 
             assertThat(project.read("start", 10)).containsExactly('x');
-            assertThat(project.locate("start")).isSymbolicLink();
+            assertThat(project.locate(".").resolve("start")).isSymbolicLink();
             assertThat(Files.getPosixFilePermissions(project.locate("bin/run")))
                     .isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x"));
         }
@@ -69,6 +69,19 @@ class ExtractedProjectTest {
             assertThatThrownBy(() -> project.locate("Dockerfile")).hasMessageContaining("leaves the project");
         }
         assertThat(outside).exists();
+    }
+
+    @Test
+    void resolvesLinksAndRejectsPathsThatCanAppearOutside() throws IOException {
+        try (ExtractedProject project = new ExtractedProject(parent)) {
+            project.extract(archive("src/run", "context>src", "Dockerfile>../later", "up>.."));
+
+            assertThat(project.locate("context")).isEqualTo(project.locate("src"));
+            assertThat(project.locate("context/missing"))
+                    .isEqualTo(project.locate("src").resolve("missing"));
+            assertThatThrownBy(() -> project.locate("Dockerfile")).hasMessageContaining("is broken");
+            assertThatThrownBy(() -> project.locate("up/later")).hasMessageContaining("leaves the project");
+        }
     }
 
     @ParameterizedTest

@@ -196,12 +196,14 @@ record StackImageBuilder(
     /** Checks each file that the builder opens by its name, because a symbolic link could lead to a host's file. */
     private String contextInArchive(String key, Build build) {
         try {
-            Path context = Path.of(build.context());
+            Path directory = archive.locate(build.context());
+            // The builder resolves the other paths against the real directory, not against a link to it.
+            Path context = archive.locate(".").relativize(directory);
             Path dockerfile = context.resolve(build.dockerfile().isEmpty() ? "Dockerfile" : build.dockerfile());
             archive.locate(dockerfile.toString());
             archive.locate(dockerfile.normalize() + IGNORE_FILE);
             archive.locate(context.resolve(IGNORE_FILE).toString());
-            return archive.locate(build.context()).toString();
+            return directory.toString();
         } catch (IOException | InvalidPathException e) {
             throw SkepException.user(
                     "NO_CONTEXT",
