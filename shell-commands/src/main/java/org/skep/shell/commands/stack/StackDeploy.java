@@ -148,7 +148,6 @@ public final class StackDeploy implements ShellCommand {
         }
         // Fail before the build if this node is not a manager, or the swarm has no leader.
         control.clusters().get();
-        return new StackImageBuilder(engines.get(0), pushers.get(0), control.hostAccess(), archive, session)
-                .buildAll(project);
+        return new StackImageBuilder(engines.get(0), pushers.get(0), control, archive, session).buildAll(project);
     }
 }

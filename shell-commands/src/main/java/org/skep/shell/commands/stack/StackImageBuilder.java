@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.file.IoReasons;
@@ -25,7 +26,6 @@ import org.skep.compose.ExtractedProject;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.control.Control;
-import org.skep.control.HostAccessGuard;
 import org.skep.control.Stacks;
 import org.skep.control.access.Permission;
 import org.skep.protocol.ImageName;
@@ -39,7 +39,7 @@ import org.skep.shell.commands.registry.DigestResolver;
  * @param archive holds the project's files, if the project came as an archive
  */
 record StackImageBuilder(
-        NodeImages engine, ImagePusher pusher, HostAccessGuard hostAccess, ExtractedProject archive, Session session) {
+        NodeImages engine, ImagePusher pusher, Control control, ExtractedProject archive, Session session) {
 
     private static final String IGNORE_FILE = ".dockerignore";
 
@@ -66,6 +66,7 @@ record StackImageBuilder(
             ServiceSpec spec = project.services().get(build.getKey()).spec();
             byImage.put(ImageName.tagged(image(spec)), stored);
         }
+        byService.forEach(this::checkStillStored);
         // A service without a build section can name the image of another service.
         Map<String, Service> services = new LinkedHashMap<>(project.services());
         services.replaceAll((key, service) -> {
@@ -76,6 +77,21 @@ record StackImageBuilder(
         byImage.forEach((image, stored) -> built.put(image, stored.reference()));
         services.replaceAll((key, service) -> pinSteps(service, built));
         return project.withServices(services);
+    }
+
+    /** An image is unused until the deploy, so a prune can remove the image during a later build. */
+    private void checkStillStored(String key, ResolvedImage image) {
+        try {
+            control.images().resolve(image.reference(), false);
+        } catch (SkepException e) {
+            if (!e.code().equals(ErrorCodes.NOT_FOUND)) {
+                throw e;
+            }
+            throw SkepException.state(
+                    ErrorCodes.NOT_FOUND,
+                    "cannot deploy " + key + ": its image " + image.reference() + " was removed during the build",
+                    "run the command again");
+        }
     }
 
     /** Returns the project with the images that an earlier deploy has built, for a deploy that does not build. */
@@ -135,7 +151,7 @@ record StackImageBuilder(
     }
 
     private ImageBuild prepare(Project project, String key, Service service) {
-        hostAccess.buildImage(key);
+        control.hostAccess().buildImage(key);
         String image = image(service.spec());
         SwarmImageName name =
                 SwarmImageName.parse(SwarmImageName.hasHost(image) ? image : repository(project.name() + "-" + key));

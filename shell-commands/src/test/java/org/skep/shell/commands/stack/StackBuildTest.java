@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ImagePusher;
 import org.skep.api.runtime.ResolvedImage;
@@ -149,6 +151,15 @@ class StackBuildTest {
         };
 
         assertThatThrownBy(() -> deploy("--build shop")).hasMessage("the quota is used up");
+        assertThat(control.stacks.calls).isEmpty();
+    }
+
+    @Test
+    void deploysNothingIfAnImageWasRemovedDuringTheBuild() {
+        control.registries.failure = Optional.of(SkepException.user(ErrorCodes.NOT_FOUND, "no such image", ""));
+
+        assertThatThrownBy(() -> deploy("--build shop"))
+                .hasMessage("cannot deploy web: its image " + BUILT + " was removed during the build");
         assertThat(control.stacks.calls).isEmpty();
     }
 
