@@ -3,6 +3,7 @@ package org.skep.compose;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -10,10 +11,13 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.skep.api.SkepException;
@@ -26,6 +30,11 @@ import org.skep.protocol.value.ValueException;
  * {@link ArchivedFiles}, the project's paths are relative. Closing the project deletes the directory.
  */
 public final class ExtractedProject implements Sources, AutoCloseable {
+
+    private static final String PREFIX = "skep-build-";
+
+    /** The name of a project's directory. The group is the ID of the process that extracted the project. */
+    private static final Pattern DIRECTORY_NAME = Pattern.compile(PREFIX + "(\\d{1,10})-.*");
 
     private static final int MAX_ENTRIES = 500_000;
     private static final int OWNER_READ = 0400;
@@ -50,8 +59,9 @@ public final class ExtractedProject implements Sources, AutoCloseable {
 
     /** Extracts a tar archive that may be compressed with gzip, and returns this object. */
     public Sources extract(BufferedInputStream in) throws IOException {
-        Path directory = Files.createTempDirectory(parent, "skep-build-").toRealPath();
+        Path directory = Files.createTempDirectory(parent, PREFIX + ProcessHandle.current().pid() + "-").toRealPath();
         root = Optional.of(directory);
+        deleteAbandoned(Files.getOwner(directory));
         long maxBytes = Files.getFileStore(directory).getUsableSpace() / 2;
         long bytes = 0;
         int entries = 0;
@@ -86,6 +96,24 @@ public final class ExtractedProject implements Sources, AutoCloseable {
             throw new IOException("the archive contains an invalid path", e);
         }
         return this;
+    }
+
+    /** Deletes the projects of crashed processes. Any user can write to the parent, so the owner must match. */
+    private void deleteAbandoned(UserPrincipal owner) throws IOException {
+        try (DirectoryStream<Path> directories = Files.newDirectoryStream(parent)) {
+            for (Path directory : directories) {
+                Matcher name = DIRECTORY_NAME.matcher(directory.getFileName().toString());
+                try {
+                    if (name.matches()
+                            && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty()
+                            && Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
+                        DirectoryTree.delete(directory);
+                    }
+                } catch (NoSuchFileException e) {
+                    // A concurrent extraction has deleted the directory.
+                }
+            }
+        }
     }
 
     private static Path inside(Path directory, String name) throws IOException {

@@ -84,6 +84,20 @@ class ExtractedProjectTest {
         }
     }
 
+    @Test
+    void deletesOnlyTheProjectsOfDeadProcesses() throws IOException {
+        // Linux has no process IDs above 2^22.
+        Path abandoned = Files.createDirectories(parent.resolve("skep-build-99999999-1/secrets"));
+        try (ExtractedProject first = new ExtractedProject(parent);
+                ExtractedProject second = new ExtractedProject(parent)) {
+            first.extract(archive("file"));
+            second.extract(archive("file"));
+
+            assertThat(abandoned.getParent()).doesNotExist();
+            assertThat(first.exists("file")).isTrue();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"../file", "up>.. up/file", "up>.. up/link>target"})
     void writesNoFileOutsideTheProject(String entries) {
