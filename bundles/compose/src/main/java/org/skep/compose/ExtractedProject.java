@@ -59,7 +59,9 @@ public final class ExtractedProject implements Sources, AutoCloseable {
 
     /** Extracts a tar archive that may be compressed with gzip, and returns this object. */
     public Sources extract(BufferedInputStream in) throws IOException {
-        Path directory = Files.createTempDirectory(parent, PREFIX + ProcessHandle.current().pid() + "-").toRealPath();
+        Path directory = Files.createTempDirectory(
+                        parent, PREFIX + ProcessHandle.current().pid() + "-")
+                .toRealPath();
         root = Optional.of(directory);
         deleteAbandoned(Files.getOwner(directory));
         long maxBytes = Files.getFileStore(directory).getUsableSpace() / 2;
@@ -106,7 +108,8 @@ public final class ExtractedProject implements Sources, AutoCloseable {
                 try {
                     if (name.matches()
                             && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty()
-                            && Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
+                            && Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS)
+                                    .equals(owner)) {
                         DirectoryTree.delete(directory);
                     }
                 } catch (NoSuchFileException e) {
@@ -178,6 +181,12 @@ public final class ExtractedProject implements Sources, AutoCloseable {
             throw outside(name);
         }
         return real.resolve(existing.relativize(file));
+    }
+
+    /** Replaces the locations on this host in a message with the project's own paths. */
+    public String withProjectPaths(String message) {
+        return root.map(directory -> message.replace(directory + "/", "").replace(directory.toString(), "."))
+                .orElse(message);
     }
 
     @Override

@@ -98,6 +98,16 @@ class ExtractedProjectTest {
         }
     }
 
+    @Test
+    void showsTheProjectsOwnPathsInMessages() throws IOException {
+        try (ExtractedProject project = new ExtractedProject(parent)) {
+            project.extract(archive("web/Dockerfile"));
+            String message = "docker build -f " + project.locate("web/Dockerfile") + " " + project.locate(".");
+
+            assertThat(project.withProjectPaths(message)).isEqualTo("docker build -f web/Dockerfile .");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"../file", "up>.. up/file", "up>.. up/link>target"})
     void writesNoFileOutsideTheProject(String entries) {

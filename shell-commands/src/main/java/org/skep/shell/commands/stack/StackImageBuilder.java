@@ -58,7 +58,7 @@ record StackImageBuilder(
         Map<String, ResolvedImage> byImage = new HashMap<>();
         for (Map.Entry<String, ImageBuild> build : builds.entrySet()) {
             print("Building " + build.getKey());
-            engine.build(build.getValue(), this::print);
+            build(build.getValue());
             SwarmImageName name = SwarmImageName.parse(build.getValue().tags().get(0));
             print("Storing " + name);
             ResolvedImage stored = pusher.push(name, this::print);
@@ -77,6 +77,19 @@ record StackImageBuilder(
         byImage.forEach((image, stored) -> built.put(image, stored.reference()));
         services.replaceAll((key, service) -> pinSteps(service, built));
         return project.withServices(services);
+    }
+
+    private void build(ImageBuild build) throws InterruptedException {
+        try {
+            engine.build(build, this::print);
+        } catch (SkepException e) {
+            throw new SkepException(
+                    e.kind(),
+                    e.code(),
+                    archive.withProjectPaths(e.getMessage()),
+                    archive.withProjectPaths(e.hint()),
+                    e);
+        }
     }
 
     /** An image is unused until the deploy, so a prune can remove the image during a later build. */
