@@ -10,17 +10,13 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ImagePusher;
@@ -48,14 +44,12 @@ public final class SwarmImageTransfer {
     private static final Pattern PUSHED = Pattern.compile(".*: digest: (sha256:[0-9a-f]{64}) size: \\d+");
 
     private static final Pattern DIGEST_TAG = Pattern.compile("sha256-[0-9a-f]{64}");
-    private static final int LOCK_COUNT = 16;
 
     private final EngineGateway engine;
     private final Supplier<Optional<SwarmRegistry>> registry;
 
     /** Transfers of the same image must not overlap, because each transfer removes the temporary name. */
-    private final List<ReentrantLock> locks =
-            Stream.generate(ReentrantLock::new).limit(LOCK_COUNT).toList();
+    private final KeyedLock locks = new KeyedLock();
 
     /** Makes the engine pull an image. */
     @FunctionalInterface
@@ -123,13 +117,13 @@ public final class SwarmImageTransfer {
                     : EngineErrors.pullFailure(image, e.getMessage(), e);
         }
         String localName = localName(pinned.toString());
-        Lock lock = lock(pinned.digest());
+        locks.lock(pinned.digest());
         try {
             if (findId(localName).isEmpty()) {
                 download(current, pinned, enginePull);
             }
         } finally {
-            lock.unlock();
+            locks.unlock(pinned.digest());
         }
         if (requested.digest().isEmpty()) {
             tag(localName, localRepository(requested), requested.tag());
@@ -172,7 +166,7 @@ public final class SwarmImageTransfer {
                         "no such image on this node: " + image,
                         "name the image with \"docker tag\" first"));
         SwarmImageName pinned;
-        Lock lock = lock(image.toString());
+        locks.lock(image.toString());
         try (SwarmRegistry.Login login = target.login()) {
             String repository = login.credentials().server() + "/" + image.repository();
             tag(id, repository, image.tag());
@@ -182,7 +176,7 @@ public final class SwarmImageTransfer {
                 untag(repository + ":" + image.tag());
             }
         } finally {
-            lock.unlock();
+            locks.unlock(image.toString());
         }
         // Tasks on this node then need no pull.
         tag(id, localRepository(pinned), localTag(pinned));
@@ -233,12 +227,6 @@ public final class SwarmImageTransfer {
         return login.failure()
                 .orElseGet(() -> SkepException.external(
                         "PUSH_FAILED", "cannot push " + image + ": " + EngineErrors.toLine(reason), hintOr(""), null));
-    }
-
-    private Lock lock(String key) throws InterruptedException {
-        Lock lock = locks.get(Math.floorMod(key.hashCode(), LOCK_COUNT));
-        lock.lockInterruptibly();
-        return lock;
     }
 
     private Optional<String> findId(String name) throws InterruptedException {
