@@ -241,7 +241,7 @@ public final class DockerRuntime implements RuntimeDriver {
         return callWithTimeout(
                 inspectExecutor,
                 infoTimeout,
-                () -> LocalImageTags.of(engine.call(client -> engine.raw().get("/images/json", Map.of()))),
+                () -> LocalImageTags.of(engine.call(client -> engine.raw().get("/images/json", Map.of())), pulledImages),
                 engine::unavailable);
     }
 

@@ -2,6 +2,7 @@ package org.skep.runtime.docker.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,12 +17,15 @@ public final class LocalImageTags {
 
     private LocalImageTags() {}
 
-    /** Returns the tags of the newest such images. */
-    public static Set<String> of(JsonNode imageList) {
+    /** Returns the tags of the newest such images, except the tags that Skep pulled. */
+    public static Set<String> of(JsonNode imageList, Optional<PulledImages> pulled) {
         return elements(imageList)
                 .filter(LocalImageTags::isLocal)
                 .sorted(Comparator.comparingLong(image -> -image.path("Created").asLong()))
-                .flatMap(image -> elements(image.path("RepoTags")).map(JsonNode::asText))
+                .flatMap(image -> elements(image.path("RepoTags"))
+                        .map(JsonNode::asText)
+                        .filter(tag -> pulled.isEmpty()
+                                || !pulled.get().hasName(image.path("Id").asText(), tag)))
                 .filter(tag -> !tag.startsWith("<none>") && !tag.contains("@") && !SwarmImageName.hasHost(tag))
                 .limit(MAX_TAGS)
                 .collect(Collectors.toSet());
