@@ -122,7 +122,7 @@ public final class DockerRuntime implements RuntimeDriver {
                 INFO_TIMEOUT,
                 REGISTRY_TIMEOUT,
                 ApiSocket.of(config),
-                Optional.of(PulledImages.of(config)));
+                PulledImages.of(config));
     }
 
     public DockerRuntime(EngineClient client, EngineAddress address, Optional<SwarmMembership> membership) {
@@ -241,7 +241,8 @@ public final class DockerRuntime implements RuntimeDriver {
         return callWithTimeout(
                 inspectExecutor,
                 infoTimeout,
-                () -> LocalImageTags.of(engine.call(client -> engine.raw().get("/images/json", Map.of())), pulledImages),
+                () -> LocalImageTags.of(
+                        engine.call(client -> engine.raw().get("/images/json", Map.of())), pulledImages),
                 engine::unavailable);
     }
 

@@ -53,7 +53,7 @@ public final class EngineImages implements NodeImages, ImagePusher {
 
     @Activate
     public EngineImages(@Reference NodeConfig config, @Reference EngineClient client) {
-        this(client, EngineAddress.of(config), Optional.of(PulledImages.of(config)));
+        this(client, EngineAddress.of(config), PulledImages.of(config));
     }
 
     EngineImages(EngineClient client, EngineAddress address) {

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -31,11 +32,15 @@ public record PulledImages(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(PulledImages.class);
     private static final Pattern ID = Pattern.compile("sha256:[0-9a-f]{64}");
     private static final String SERVICES_FILE = "services";
+    private static final String CLEANUP_LABEL = "skep.image-cleanup";
 
     record Entry(String id, Set<String> names, Instant lastUsed) {}
 
-    public static PulledImages of(NodeConfig config) {
-        return new PulledImages(config.stateDir().resolve("pulled-images"));
+    /** Returns empty if the node's labels disable the cleanup. */
+    public static Optional<PulledImages> of(NodeConfig config) {
+        return "false".equals(config.labels().get(CLEANUP_LABEL))
+                ? Optional.empty()
+                : Optional.of(new PulledImages(config.stateDir().resolve("pulled-images")));
     }
 
     /** A failure is only logged, because it must not prevent a task from starting. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.node.EngineAddress;
+import org.skep.api.node.NodeConfig;
 import org.skep.runtime.docker.client.EngineClient;
 import org.skep.runtime.docker.client.EngineGateway;
 
@@ -230,5 +231,24 @@ class ImageCleanerTest {
         cleaner.clean();
 
         assertThat(removed).containsExactlyInAnyOrder("2", "3");
+    }
+
+    @Test
+    void labelDisablesTheCleanup() {
+        assertThat(PulledImages.of(config(Map.of()))).isPresent();
+        assertThat(PulledImages.of(config(Map.of("skep.image-cleanup", "false"))))
+                .isEmpty();
+    }
+
+    private NodeConfig config(Map<String, String> labels) {
+        return new NodeConfig(
+                "0.2.0",
+                directory,
+                "host1",
+                server.getAddress(),
+                NodeConfig.RuntimeChoice.DOCKER,
+                Optional.empty(),
+                labels,
+                NodeConfig.LogLevel.INFO);
     }
 }
