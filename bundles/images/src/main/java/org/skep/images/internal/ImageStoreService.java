@@ -2,6 +2,7 @@ package org.skep.images.internal;
 
 import io.grpc.BindableService;
 import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -17,7 +18,11 @@ import org.skep.protocol.image.ManifestSummary;
 @Component(service = BindableService.class)
 public final class ImageStoreService extends ImageStoreGrpc.ImageStoreImplBase {
 
+    /** Bounds the memory for downloads at 15 MiB, regardless of the number of nodes. */
+    private static final int MAX_UNSENT_CHUNKS = 64;
+
     private final ManagerImageStore store;
+    private final ChunkLimiter limiter = new ChunkLimiter(MAX_UNSENT_CHUNKS);
 
     @Activate
     public ImageStoreService(@Reference ManagerImages images) {
@@ -41,7 +46,27 @@ public final class ImageStoreService extends ImageStoreGrpc.ImageStoreImplBase {
         if (request.getOffset() < 0 || request.getLength() < 0 || request.getLength() > RemoteImages.CHUNK_BYTES) {
             throw SkepException.user("INVALID_ARGUMENT", "invalid range of a blob", "");
         }
-        responses.onNext(store.blobs().read(request.getDigest(), request.getOffset(), request.getLength()));
+        if (request.getLength() == 0) {
+            sendChunk(request, responses);
+            return;
+        }
+        ServerCallStreamObserver<BlobChunk> call = (ServerCallStreamObserver<BlobChunk>) responses;
+        Runnable send = () -> sendChunk(request, call);
+        call.setOnCloseHandler(() -> limiter.finish(send));
+        call.setOnCancelHandler(() -> limiter.finish(send));
+        limiter.submit(send);
+    }
+
+    /** May run in the callback of another call, so a failure is sent instead of thrown. */
+    private void sendChunk(BlobRequest request, StreamObserver<BlobChunk> responses) {
+        BlobChunk chunk;
+        try {
+            chunk = store.blobs().read(request.getDigest(), request.getOffset(), request.getLength());
+        } catch (SkepException e) {
+            responses.onError(e);
+            return;
+        }
+        responses.onNext(chunk);
         responses.onCompleted();
     }
 }

@@ -43,7 +43,7 @@ final class CallExecutors implements ServerCallExecutorSupplier {
             PulseGrpc.SERVICE_NAME, CallType.NODES,
             ReachGrpc.SERVICE_NAME, CallType.NODES,
             FilesGrpc.SERVICE_NAME, CallType.NODES,
-            ImageStoreGrpc.SERVICE_NAME, CallType.NODES,
+            ImageStoreGrpc.SERVICE_NAME, CallType.IMAGES,
             HostProbesGrpc.SERVICE_NAME, CallType.NODES,
             ResourceAllocatorGrpc.SERVICE_NAME, CallType.NODES,
             CAGrpc.SERVICE_NAME, CallType.CERTIFICATES,

@@ -43,6 +43,8 @@ public final class RpcThreads implements AutoCloseable {
     public enum CallType {
         /** Calls from workers. */
         NODES(32),
+        /** Reads of stored images, which wait for the disk. */
+        IMAGES(8),
         /** CA calls, which unauthenticated clients can make. */
         CERTIFICATES(8),
         /** Control API calls from operators. */
