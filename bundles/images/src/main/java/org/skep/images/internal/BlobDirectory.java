@@ -60,6 +60,9 @@ final class BlobDirectory {
     /** The blobs of the manifests that are being replicated and committed, by push ID. */
     private final Map<String, Hold> holds = new HashMap<>();
 
+    /** The blobs that a client has uploaded or found, and whose manifest has not arrived yet. */
+    private final Set<String> claimed = new HashSet<>();
+
     private long usedBytes;
 
     private record Hold(Set<String> digests, Instant until) {}
@@ -160,9 +163,23 @@ final class BlobDirectory {
         }
     }
 
+    /**
+     * Keeps a blob for a client's push during a whole grace period, even if an earlier image with the blob is removed.
+     *
+     * @return whether this manager has the blob
+     */
+    synchronized boolean claim(String digest) {
+        boolean present = touch(digest);
+        if (present) {
+            claimed.add(digest);
+        }
+        return present;
+    }
+
     /** Keeps blobs until {@link #markCommitted} finds the push, or the grace period ends. */
     synchronized void hold(String pushId, Collection<Blob> blobs) {
         Set<String> digests = blobs.stream().map(Blob::digest).collect(Collectors.toSet());
+        claimed.removeAll(digests);
         holds.put(pushId, new Hold(digests, clock.instant().plus(GRACE_PERIOD)));
     }
 
@@ -173,7 +190,13 @@ final class BlobDirectory {
         Set<String> referenced = digests(manifests);
         try {
             for (Path file : files()) {
-                if (referenced.contains(digest(file)) && isInGracePeriod(file)) {
+                String digest = digest(file);
+                if (!referenced.contains(digest)) {
+                    continue;
+                }
+                if (!isInGracePeriod(file)) {
+                    claimed.remove(digest);
+                } else if (!claimed.contains(digest)) {
                     Files.setLastModifiedTime(file, FileTime.from(Instant.EPOCH));
                 }
             }
@@ -198,6 +221,7 @@ final class BlobDirectory {
                 long size = Files.size(file);
                 Files.delete(file);
                 usedBytes -= size;
+                claimed.remove(digest(file));
             }
         } catch (IOException e) {
             throw failed(e);

@@ -123,12 +123,14 @@ final class ImageArchiveLoader {
     private Blob storeFile(String path, InputStream content) throws IOException {
         Matcher named = BLOB_FILE.matcher(path);
         Optional<String> digest = named.matches() ? Optional.of("sha256:" + named.group(1)) : Optional.empty();
-        if (digest.isPresent() && store.blobs().touch(digest.get())) {
+        if (digest.isPresent() && store.blobs().claim(digest.get())) {
             return new Blob(digest.get(), store.blobs().size(digest.get()).orElseThrow());
         }
         try (BlobDirectory.Upload upload = store.startUpload()) {
             upload.append(content);
-            return upload.commit(digest);
+            Blob blob = upload.commit(digest);
+            store.blobs().claim(blob.digest());
+            return blob;
         }
     }
 

@@ -24,7 +24,7 @@ record PushHandler(ManagerImageStore store, UploadSessions uploads) {
     void startUpload(Exchange exchange, String repository) throws IOException {
         // All repositories share the blobs, so the repository in the parameter "from" does not matter.
         Optional<String> mounted =
-                parameter(exchange, "mount").filter(SwarmImageName::isDigest).filter(store.blobs()::touch);
+                parameter(exchange, "mount").filter(SwarmImageName::isDigest).filter(store.blobs()::claim);
         if (mounted.isPresent()) {
             blobCreated(exchange, repository, mounted.get());
         } else if (parameter(exchange, "digest").isPresent()) {
@@ -88,7 +88,7 @@ record PushHandler(ManagerImageStore store, UploadSessions uploads) {
         RegistryResponses.empty(exchange, status, headers);
     }
 
-    private static void finish(Exchange exchange, String repository, BlobDirectory.Upload upload) throws IOException {
+    private void finish(Exchange exchange, String repository, BlobDirectory.Upload upload) throws IOException {
         Blob blob;
         try (upload) {
             String digest =
@@ -96,6 +96,7 @@ record PushHandler(ManagerImageStore store, UploadSessions uploads) {
             append(exchange, upload);
             blob = upload.commit(Optional.of(digest));
         }
+        store.blobs().claim(blob.digest());
         blobCreated(exchange, repository, blob.digest());
     }
 

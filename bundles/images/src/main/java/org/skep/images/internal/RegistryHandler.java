@@ -93,7 +93,7 @@ record RegistryHandler(
             case "GET blobs" -> pull().getBlob(exchange, RegistryErrors.checkDigest(reference));
             case "HEAD blobs" -> {
                 // A client that finds the blob does not upload it, so the blob must stay until the manifest arrives.
-                pushHandler.get().ifPresent(handler -> handler.store().blobs().touch(reference));
+                pushHandler.get().ifPresent(handler -> handler.store().blobs().claim(reference));
                 pull().getBlob(exchange, RegistryErrors.checkDigest(reference));
             }
             case "PUT manifests" -> push().putManifest(exchange, repository, reference);

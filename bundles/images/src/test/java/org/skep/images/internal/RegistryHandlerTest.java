@@ -189,4 +189,22 @@ class RegistryHandlerTest extends ImageStoreFixture {
         managers.forEach(manager -> manager.remainingCalls = 0);
         assertThat(send("GET /v2/app/blobs/" + DIGEST).error()).isEqualTo("503 UNAVAILABLE");
     }
+
+    @Test
+    void keepsALayerThatAPushHasFoundWhenItsEarlierImageIsRemoved() throws Exception {
+        push("app:1", LAYER);
+        assertThat(send("HEAD /v2/app/blobs/" + DIGEST).status).isEqualTo(200);
+        first.synchronize();
+        catalog.prune(true, false);
+        first.synchronize();
+        assertThat(List.of(first.has(LAYER), first.has(CONFIG))).containsExactly(true, false);
+
+        first.upload(CONFIG);
+        assertThat(send("PUT /v2/app/manifests/2", manifest(Blob.of(LAYER))).status)
+                .isEqualTo(201);
+        first.synchronize();
+        catalog.prune(true, false);
+        first.synchronize();
+        assertThat(directory.resolve("m1")).isEmptyDirectory();
+    }
 }
