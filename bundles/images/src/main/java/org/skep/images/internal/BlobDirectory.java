@@ -64,6 +64,7 @@ final class BlobDirectory {
     private final Set<String> claimed = new HashSet<>();
 
     private long usedBytes;
+    private boolean closed;
 
     private record Hold(Set<String> digests, Instant until) {}
 
@@ -256,7 +257,19 @@ final class BlobDirectory {
         return Files.getLastModifiedTime(file).toInstant().plus(GRACE_PERIOD).isAfter(clock.instant());
     }
 
-    Upload startUpload(StorageLimits limits) {
+    /** Makes running and later uploads fail, so that no blob is added after this node has stopped being a manager. */
+    synchronized void close() {
+        closed = true;
+    }
+
+    private synchronized void requireOpen() {
+        if (closed) {
+            throw RegistryErrors.notAManager();
+        }
+    }
+
+    synchronized Upload startUpload(StorageLimits limits) {
+        requireOpen();
         try {
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -271,6 +284,7 @@ final class BlobDirectory {
     }
 
     private synchronized void allocate(long bytes, StorageLimits limits) {
+        requireOpen();
         requireSpace(bytes, limits);
         usedBytes += bytes;
     }
@@ -280,6 +294,7 @@ final class BlobDirectory {
     }
 
     private synchronized void add(Path temporary, String digest) throws IOException {
+        requireOpen();
         long replacedBytes = size(digest).orElse(0);
         Files.setLastModifiedTime(temporary, FileTime.from(clock.instant()));
         Files.move(temporary, file(digest), StandardCopyOption.ATOMIC_MOVE);

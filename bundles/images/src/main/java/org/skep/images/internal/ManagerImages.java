@@ -77,6 +77,7 @@ public final class ManagerImages {
     void close() {
         replicatorLoop.close();
         loop.close();
+        store.blobs().close();
         uploads.close();
     }
 

@@ -7,8 +7,10 @@ import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.skep.api.SkepException;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.images.SwarmImages;
 import org.skep.protocol.ServiceSpec;
@@ -187,5 +189,17 @@ class ManagerImageStoreTest extends ImageStoreFixture {
 
         catalog.remove(SwarmImageName.parse("app:1"), false);
         assertThat(catalog.find("app", digest)).isEmpty();
+    }
+
+    @Test
+    void storesNothingAfterTheManagerHasStopped() {
+        try (BlobDirectory.Upload running = first.store.startUpload()) {
+            first.store.blobs().close();
+
+            assertThatThrownBy(() -> running.write(1)).isInstanceOf(SkepException.class);
+            assertThatThrownBy(() -> running.commit(Optional.empty())).isInstanceOf(SkepException.class);
+            assertThatThrownBy(first.store::startUpload).isInstanceOf(SkepException.class);
+        }
+        assertThat(directory.resolve("m1")).isEmptyDirectory();
     }
 }
