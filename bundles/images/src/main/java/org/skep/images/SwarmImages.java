@@ -3,6 +3,7 @@ package org.skep.images;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.skep.api.runtime.RegistryCredentials;
 import org.skep.api.runtime.SwarmImageName;
@@ -15,6 +16,9 @@ public interface SwarmImages {
 
     /** Returns the images, sorted by repository, newest first. An image is listed once for each of its tags. */
     List<StoredImage> list() throws InterruptedException;
+
+    /** Asks each manager which images it has. A manager that does not respond counts as having no image. */
+    Copies countCopies() throws InterruptedException;
 
     /**
      * Stores the images in an archive from {@code docker save}.
@@ -59,4 +63,12 @@ public interface SwarmImages {
             Instant pushedAt,
             List<String> services,
             boolean inHistory) {}
+
+    /**
+     * The copies of the stored images.
+     *
+     * @param managers the number of managers in the swarm
+     * @param byDigest the number of managers that have all blobs of an image, by the image's digest
+     */
+    record Copies(int managers, Map<String, Integer> byDigest) {}
 }

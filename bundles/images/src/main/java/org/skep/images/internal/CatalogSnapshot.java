@@ -112,7 +112,8 @@ final class CatalogSnapshot {
                 uses(manifest).stream().anyMatch(use -> !use.current()));
     }
 
-    private Stream<Blob> blobs(StoredManifest manifest) {
+    /** Returns the blobs of a manifest and of its children. */
+    Stream<Blob> blobs(StoredManifest manifest) {
         return Stream.concat(
                 manifest.allBlobs().stream(), children(manifest).stream().flatMap(this::blobs));
     }

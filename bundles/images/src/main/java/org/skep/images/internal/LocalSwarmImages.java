@@ -33,6 +33,11 @@ public final class LocalSwarmImages implements SwarmImages {
     }
 
     @Override
+    public SwarmImages.Copies countCopies() throws InterruptedException {
+        return new CopyCounter(store()).count();
+    }
+
+    @Override
     public List<SwarmImageName> load(InputStream archive, Optional<SwarmImageName> name) throws InterruptedException {
         return new ImageArchiveLoader(store()).load(archive, name);
     }

@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -201,5 +202,19 @@ class ManagerImageStoreTest extends ImageStoreFixture {
             assertThatThrownBy(first.store::startUpload).isInstanceOf(SkepException.class);
         }
         assertThat(directory.resolve("m1")).isEmptyDirectory();
+    }
+
+    @Test
+    void countsOnlyCompleteCopiesOnManagersThatRespond() throws Exception {
+        String digest = push("app:1", OLD).digest();
+        CopyCounter counter = new CopyCounter(first.store);
+        managers.get(2).upload(OLD);
+        assertThat(counter.count()).isEqualTo(new SwarmImages.Copies(3, Map.of(digest, 2)));
+
+        managers.get(2).synchronize();
+        assertThat(counter.count().byDigest()).containsEntry(digest, 3);
+
+        managers.get(1).remainingCalls = 0;
+        assertThat(counter.count().byDigest()).containsEntry(digest, 2);
     }
 }

@@ -52,18 +52,21 @@ public final class ImageLs implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
+        List<StoredImage> stored = images.list();
+        SwarmImages.Copies copies = images.countCopies();
         Instant now = clock.instant();
         List<Column<StoredImage>> columns = List.of(
                 Column.of("IMAGE", "Image", ImageLs::name),
                 Column.of("DIGEST", "Digest", this::digest),
                 Column.of("PLATFORMS", "Platforms", image -> String.join(",", image.platforms())),
                 Column.of("SIZE", "Size", image -> ByteSize.print(image.bytes())),
+                Column.of("COPIES", "Copies", image -> copies(image, copies)),
                 Column.of(
                         "PUSHED",
                         "PushedAt",
                         image -> HumanDurations.format(Duration.between(image.pushedAt(), now)) + " ago"),
                 Column.of("USED BY", "UsedBy", ImageLs::users));
-        return Outcome.table(columns, images.list(), options);
+        return Outcome.table(columns, stored, options);
     }
 
     /** Returns the shortest name that identifies the image. */
@@ -75,6 +78,11 @@ public final class ImageLs implements ShellCommand {
     private String digest(StoredImage image) {
         String digest = image.name().digest();
         return options.noTrunc() ? digest : digest.substring(0, SHORT_DIGEST_LENGTH);
+    }
+
+    private static String copies(StoredImage image, SwarmImages.Copies copies) {
+        int count = copies.byDigest().getOrDefault(image.name().digest(), 0);
+        return count + "/" + copies.managers() + (count == 0 ? " (missing)" : "");
     }
 
     private static String users(StoredImage image) {

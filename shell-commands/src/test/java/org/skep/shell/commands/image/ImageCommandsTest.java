@@ -40,15 +40,23 @@ class ImageCommandsTest {
     void listsTaggedAndUntaggedImages() {
         given("1", List.of("web"));
         given("", List.of());
+        images.copies.put(DIGEST, 2);
 
         String table = printed(new ImageLs(images, InstantSource.fixed(Fakes.NOW)));
 
         assertThat(table.replaceAll(" +", " ").lines())
                 .containsExactly(
-                        "IMAGE DIGEST PLATFORMS SIZE PUSHED USED BY",
-                        "skep.internal/app:1 sha256:aaaaaaaaaaaa linux/amd64 2KiB 2 minutes ago web",
+                        "IMAGE DIGEST PLATFORMS SIZE COPIES PUSHED USED BY",
+                        "skep.internal/app:1 sha256:aaaaaaaaaaaa linux/amd64 2KiB 2/3 2 minutes ago web",
                         "skep.internal/app@" + DIGEST
-                                + " sha256:aaaaaaaaaaaa linux/amd64 2KiB 2 minutes ago (history)");
+                                + " sha256:aaaaaaaaaaaa linux/amd64 2KiB 2/3 2 minutes ago (history)");
+    }
+
+    @Test
+    void marksAnImageThatNoManagerHas() {
+        given("1", List.of());
+
+        assertThat(printed(new ImageLs(images, InstantSource.fixed(Fakes.NOW)))).contains("0/3 (missing)");
     }
 
     @Test

@@ -2,7 +2,9 @@ package org.skep.shell.commands.testing;
 
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.skep.api.runtime.RegistryCredentials;
 import org.skep.api.runtime.SwarmImageName;
@@ -12,11 +14,17 @@ import org.skep.images.SwarmImages;
 public final class FakeSwarmImages implements SwarmImages {
 
     public final List<SwarmImages.StoredImage> images = new ArrayList<>();
+    public final Map<String, Integer> copies = new HashMap<>();
     public final List<String> calls = new ArrayList<>();
 
     @Override
     public List<SwarmImages.StoredImage> list() {
         return images;
+    }
+
+    @Override
+    public SwarmImages.Copies countCopies() {
+        return new SwarmImages.Copies(3, copies);
     }
 
     @Override
