@@ -18,13 +18,14 @@ final class ImageReplicator implements Reconciler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ImageReplicator.class);
     private static final String RESOURCE_PREFIX = "org.skep.images/";
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(15);
+    private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(15);
     private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(5);
 
     private final ManagerImageStore store;
     private final UploadSessions uploads;
     private Timers timers;
     private Timer retry = () -> {};
+    private Duration retryDelay = FIRST_RETRY_DELAY;
     private boolean warned;
 
     ImageReplicator(ManagerImageStore store, UploadSessions uploads) {
@@ -72,9 +73,19 @@ final class ImageReplicator implements Reconciler {
                         "Cannot update this manager's copy of the images yet: {}",
                         failures.get(0).line());
             }
-            retry = timers.after(RETRY_DELAY, this::reconcile);
+            // A blob may be lost for good, so the delay grows until only the periodic cleanup retries.
+            if (retryDelay.compareTo(CLEANUP_INTERVAL) < 0) {
+                retry = timers.after(retryDelay, this::retryWithLongerDelay);
+            }
+        } else {
+            retryDelay = FIRST_RETRY_DELAY;
         }
         warned = !failures.isEmpty();
+    }
+
+    private void retryWithLongerDelay() throws InterruptedException {
+        retryDelay = retryDelay.multipliedBy(2);
+        reconcile();
     }
 
     /** Deletes unused blobs and fetches missing blobs. Continues after a failure, and returns the failures. */

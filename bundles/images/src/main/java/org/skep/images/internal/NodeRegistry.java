@@ -77,8 +77,7 @@ public final class NodeRegistry implements SwarmRegistry {
 
     @Override
     public ResolvedImage resolve(SwarmImageName image) throws InterruptedException {
-        ManifestSummary manifest = images().findManifest(image.repository(), image.reference())
-                .orElseThrow(() -> ImageCatalog.notFound(image));
+        ManifestSummary manifest = images().requireImage(image);
         return new ResolvedImage(
                 image.withDigest(manifest.getDigest()).toString(),
                 manifest.getPlatformsList().stream()

@@ -217,4 +217,17 @@ class ManagerImageStoreTest extends ImageStoreFixture {
         managers.get(1).remainingCalls = 0;
         assertThat(counter.count().byDigest()).containsEntry(digest, 2);
     }
+
+    @Test
+    void doesNotResolveAnImageWhoseBlobsAreGone() throws Exception {
+        SwarmImageName image = push("app:1", OLD);
+        first.synchronize();
+        first.store.blobs().deleteUnused(List.of());
+        assertThat(first.store.requireImage(image).getDigest()).isEqualTo(image.digest());
+
+        managers.get(1).synchronize();
+        managers.get(1).store.blobs().deleteUnused(List.of());
+
+        assertThatThrownBy(() -> first.store.requireImage(image)).hasMessageStartingWith("no manager has the content");
+    }
 }
