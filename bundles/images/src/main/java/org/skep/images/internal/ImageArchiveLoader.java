@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +40,8 @@ final class ImageArchiveLoader {
     private static final String ZSTD_MAGIC = "28b52ffd";
     private static final int MAGIC_BYTES = 4;
     private static final int MAX_FILES = 10_000;
+    private static final int MAX_PATH_LENGTH = 255;
+    private static final int MAX_CONTENTS_BYTES = 1 << 20;
 
     /** Metadata that no manifest refers to. */
     private static final Pattern UNUSED_FILE =
@@ -100,9 +103,12 @@ final class ImageArchiveLoader {
         in.mark(MAGIC_BYTES);
         boolean compressed = hex(in.readNBytes(MAGIC_BYTES)).startsWith(GZIP_MAGIC);
         in.reset();
-        TarArchiveInputStream tar =
-                new TarArchiveInputStream(compressed ? new GZIPInputStream(in) : in, StandardCharsets.UTF_8.name());
-        for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+        TarHeaderLimit limit = new TarHeaderLimit(compressed ? new GZIPInputStream(in) : in);
+        TarArchiveInputStream tar = new TarArchiveInputStream(limit, StandardCharsets.UTF_8.name());
+        for (TarArchiveEntry entry = nextEntry(tar, limit); entry != null; entry = nextEntry(tar, limit)) {
+            if (Math.max(entry.getName().length(), entry.getLinkName().length()) > MAX_PATH_LENGTH) {
+                throw invalid("the archive has a path of more than " + MAX_PATH_LENGTH + " characters");
+            }
             if (blobsByPath.size() + linkTargets.size() > MAX_FILES) {
                 throw invalid("the archive has more than " + MAX_FILES + " files");
             }
@@ -113,11 +119,36 @@ final class ImageArchiveLoader {
                         path,
                         file.resolveSibling(entry.getLinkName()).normalize().toString());
             } else if (path.equals(CONTENTS_FILE)) {
-                contents = Manifest.readJson(tar.readNBytes(Manifest.MAX_BYTES));
+                contents = readContents(tar);
             } else if (entry.isFile() && !UNUSED_FILE.matcher(path).matches()) {
                 blobsByPath.put(path, storeFile(path, tar));
             }
+            // The unread content of this file must not count as a part of the next header.
+            tar.transferTo(OutputStream.nullOutputStream());
         }
+    }
+
+    private static TarArchiveEntry nextEntry(TarArchiveInputStream tar, TarHeaderLimit limit) throws IOException {
+        limit.startHeader();
+        TarArchiveEntry entry = tar.getNextEntry();
+        limit.endHeader();
+        return entry;
+    }
+
+    private static JsonNode readContents(InputStream file) throws IOException {
+        byte[] json = file.readNBytes(MAX_CONTENTS_BYTES + 1);
+        if (json.length > MAX_CONTENTS_BYTES) {
+            throw invalid(CONTENTS_FILE + " has more than " + MAX_CONTENTS_BYTES + " bytes");
+        }
+        JsonNode images = Manifest.readJson(json);
+        int layers = 0;
+        for (JsonNode image : images) {
+            layers += image.path("Layers").size();
+        }
+        if (layers > MAX_FILES) {
+            throw invalid("the images have more than " + MAX_FILES + " layers");
+        }
+        return images;
     }
 
     private Blob storeFile(String path, InputStream content) throws IOException {

@@ -23,6 +23,8 @@ class ImageArchiveLoaderTest extends ImageStoreFixture {
     private static byte[] archive(String layerPath, String repoTags) throws IOException {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         try (TarArchiveOutputStream tar = new TarArchiveOutputStream(archive)) {
+            tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_GNU);
+            add(tar, "repositories", new byte[100_000]);
             add(tar, layerPath, LAYER);
             TarArchiveEntry link = new TarArchiveEntry("b/layer.tar", TarConstants.LF_SYMLINK);
             link.setLinkName("../" + layerPath);
@@ -31,6 +33,17 @@ class ImageArchiveLoaderTest extends ImageStoreFixture {
             add(tar, "c.json", CONFIG);
             String contents = "[{\"Config\":\"c.json\",\"RepoTags\":%s,\"Layers\":[\"%s\",\"b/layer.tar\"]}]";
             add(tar, "manifest.json", bytes(contents.formatted(repoTags, layerPath)));
+        }
+        return archive.toByteArray();
+    }
+
+    private static byte[] archiveWithComment(String comment) throws IOException {
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        try (TarArchiveOutputStream tar = new TarArchiveOutputStream(archive)) {
+            TarArchiveEntry entry = new TarArchiveEntry("file");
+            entry.addPaxHeader("comment", comment);
+            tar.putArchiveEntry(entry);
+            tar.closeArchiveEntry();
         }
         return archive.toByteArray();
     }
@@ -69,7 +82,7 @@ class ImageArchiveLoaderTest extends ImageStoreFixture {
 
     @Test
     void storesNoImageFromABadArchive() throws Exception {
-        byte[] truncated = Arrays.copyOf(archive("a/layer.tar", "[\"app:1\"]"), 1000);
+        byte[] truncated = Arrays.copyOf(archive("a/layer.tar", "[\"app:1\"]"), 102_000);
         byte[] wrongDigest = archive("blobs/sha256/" + "0".repeat(64), "[\"app:1\"]");
 
         assertThatThrownBy(() -> load(truncated, Optional.empty())).hasMessageContaining("incomplete or damaged");
@@ -77,5 +90,18 @@ class ImageArchiveLoaderTest extends ImageStoreFixture {
         assertThatThrownBy(() -> load(bytes("hello"), Optional.empty())).hasMessageStartingWith("cannot load images");
         assertThat(catalog.list()).isEmpty();
         assertThat(directory.resolve("m1")).isEmptyDirectory();
+    }
+
+    @Test
+    void rejectsArchivesThatWouldExhaustTheMemory() throws Exception {
+        byte[] longPath = archive("a".repeat(256), "null");
+        byte[] longHeader = archiveWithComment("a".repeat(100_000));
+        byte[] longContents = archive("a/layer.tar", " ".repeat(1 << 20) + "null");
+        byte[] manyLayers = archive("a/layer.tar", "null,\"Layers\":[" + "0,".repeat(10_000) + "0]},{\"a\":0");
+
+        assertThatThrownBy(() -> load(longPath, Optional.empty())).hasMessageContaining("more than 255 characters");
+        assertThatThrownBy(() -> load(longHeader, Optional.empty())).hasMessageContaining("the headers of a file");
+        assertThatThrownBy(() -> load(longContents, Optional.empty())).hasMessageContaining("manifest.json has more");
+        assertThatThrownBy(() -> load(manyLayers, Optional.empty())).hasMessageContaining("more than 10000 layers");
     }
 }
