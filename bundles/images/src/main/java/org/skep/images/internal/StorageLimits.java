@@ -11,6 +11,9 @@ import org.skep.protocol.value.ByteSize;
  */
 record StorageLimits(long quota, long reserve) {
 
+    private static final String REMOVE_IMAGES =
+            "run \"image prune --all\", run \"image rm --force\" for images that \"image ls\" marks (history)";
+
     /** Copies from other managers are exempt from the quota, because the swarm has already accepted their images. */
     StorageLimits withoutQuota() {
         return new StorageLimits(Long.MAX_VALUE, reserve);
@@ -22,7 +25,7 @@ record StorageLimits(long quota, long reserve) {
             throw SkepException.resource(
                     RegistryErrors.STORE_FULL,
                     "cannot store the image: the swarm's images would exceed their quota of " + ByteSize.print(quota),
-                    "run \"image prune --all\", or raise the quota with \"plugin set images quota=SIZE\"",
+                    REMOVE_IMAGES + ", or raise the quota with \"plugin set images quota=SIZE\"",
                     null);
         }
         if (freeAfterWrite < reserve) {
@@ -30,7 +33,7 @@ record StorageLimits(long quota, long reserve) {
                     RegistryErrors.STORE_FULL,
                     "cannot store the image: a manager's disk would have less than its reserve of "
                             + ByteSize.print(reserve) + " free",
-                    "run \"image prune --all\", or free space in the file system of the state directory",
+                    REMOVE_IMAGES + ", or free space in the file system of the state directory",
                     null);
         }
     }
