@@ -14,6 +14,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +37,8 @@ import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.protocol.image.BlobChunk;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The directory of this manager's blobs. Each file is named by its digest. A file's modification time is the start of
@@ -46,6 +49,7 @@ final class BlobDirectory {
     /** How long a blob is kept before a manifest must refer to the blob. */
     static final Duration GRACE_PERIOD = Duration.ofHours(1);
 
+    private static final Logger LOG = LoggerFactory.getLogger(BlobDirectory.class);
     private static final String DIGEST_PREFIX = "sha256:";
     private static final String UPLOAD_PREFIX = "upload-";
     private static final int COPY_BUFFER_BYTES = 64 << 10;
@@ -132,7 +136,48 @@ final class BlobDirectory {
         }
     }
 
+    /** Copies a part of a blob. If that part is the whole blob and the blob is damaged, deletes the blob and fails. */
     void copy(String digest, long offset, long length, OutputStream target) throws IOException {
+        if (offset > 0 || !size(digest).equals(OptionalLong.of(length))) {
+            copyRange(digest, offset, length, target);
+        } else if (!copyAndVerify(digest, length, target)) {
+            throw new IOException("the blob " + digest + " is damaged");
+        }
+    }
+
+    /**
+     * Deletes a blob if it is damaged.
+     *
+     * @return whether this manager has an intact copy
+     */
+    boolean verify(String digest) {
+        OptionalLong size = size(digest);
+        try {
+            return size.isPresent() && copyAndVerify(digest, size.getAsLong(), OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    private boolean copyAndVerify(String digest, long size, OutputStream target) throws IOException {
+        MessageDigest hash = Blob.newHash();
+        copyRange(digest, 0, size, new DigestOutputStream(target, hash));
+        boolean intact = Blob.of(hash, size).digest().equals(digest);
+        if (!intact) {
+            deleteDamaged(digest, size);
+        }
+        return intact;
+    }
+
+    private synchronized void deleteDamaged(String digest, long size) throws IOException {
+        if (Files.deleteIfExists(file(digest))) {
+            LOG.warn("Deleted the damaged image blob {}", file(digest));
+            usedBytes -= size;
+            claimed.remove(digest);
+        }
+    }
+
+    private void copyRange(String digest, long offset, long length, OutputStream target) throws IOException {
         try (InputStream in = Files.newInputStream(file(digest))) {
             in.skipNBytes(offset);
             byte[] buffer = new byte[COPY_BUFFER_BYTES];

@@ -154,7 +154,7 @@ final class ImageArchiveLoader {
     private Blob storeFile(String path, InputStream content) throws IOException {
         Matcher named = BLOB_FILE.matcher(path);
         Optional<String> digest = named.matches() ? Optional.of("sha256:" + named.group(1)) : Optional.empty();
-        if (digest.isPresent() && store.blobs().claim(digest.get())) {
+        if (digest.filter(store.blobs()::claim).filter(store.blobs()::verify).isPresent()) {
             return new Blob(digest.get(), store.blobs().size(digest.get()).orElseThrow());
         }
         try (BlobDirectory.Upload upload = store.startUpload()) {

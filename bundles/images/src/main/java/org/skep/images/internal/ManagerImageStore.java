@@ -164,9 +164,9 @@ record ManagerImageStore(ImageCatalog catalog, BlobDirectory blobs, Supplier<Lis
         }
     }
 
-    /** Copies a blob from other managers, unless this manager has the blob. */
+    /** Copies a blob from other managers, unless this manager has the blob. Replaces a copy of the wrong size. */
     void fetch(Blob blob, List<ManagerPeer> sources) throws InterruptedException {
-        if (blobs.size(blob.digest()).isPresent()) {
+        if (blobs.size(blob.digest()).equals(OptionalLong.of(blob.size())) || blobs.verify(blob.digest())) {
             return;
         }
         StorageLimits limits = limits().withoutQuota();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -229,5 +231,22 @@ class ManagerImageStoreTest extends ImageStoreFixture {
         managers.get(1).store.blobs().deleteUnused(List.of());
 
         assertThatThrownBy(() -> first.store.requireImage(image)).hasMessageStartingWith("no manager has the content");
+    }
+
+    @Test
+    void replacesDamagedCopies() throws Exception {
+        push("app:1", OLD);
+        String digest = Blob.of(OLD).digest();
+        Path file = directory.resolve("m1").resolve(digest.substring("sha256:".length()));
+
+        Files.write(file, bytes("short"));
+        assertThat(first.synchronize()).isEmpty();
+        assertThat(file).hasBinaryContent(OLD);
+
+        Files.write(file, bytes("bad layer"));
+        assertThatThrownBy(() -> first.store.copyBlob(digest, 0, OLD.length, new ByteArrayOutputStream()))
+                .hasMessageEndingWith("is damaged");
+        assertThat(first.synchronize()).isEmpty();
+        assertThat(file).hasBinaryContent(OLD);
     }
 }
