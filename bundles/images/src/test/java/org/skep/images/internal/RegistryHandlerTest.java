@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RegistryHandlerTest extends ImageStoreFixture {
 
@@ -206,5 +208,23 @@ class RegistryHandlerTest extends ImageStoreFixture {
         catalog.prune(true, false);
         first.synchronize();
         assertThat(directory.resolve("m1")).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PATCH", "PUT"})
+    void uploadThatIsInterruptedMidwayLeavesNoDataAndFreesItsQuota(String method) throws IOException {
+        swarm.set(ImageSettings.QUOTA, "100000");
+        InputStream broken = InputStream.nullInputStream();
+        broken.close();
+        byte[] layer = new byte[90_000];
+        String query = "?digest=" + Blob.of(layer).digest();
+        InputStream body = new SequenceInputStream(new ByteArrayInputStream(layer, 0, 80_000), broken);
+
+        FakeExchange interrupted = send(method + " " + openUpload() + query, Map.of(), body);
+
+        assertThat(interrupted.error()).isEqualTo("400 BLOB_UPLOAD_INVALID");
+        assertThat(interrupted.text()).contains("the upload was interrupted");
+        assertThat(directory.resolve("m1")).isEmptyDirectory();
+        assertThat(send("PUT " + openUpload() + query, layer).status).isEqualTo(201);
     }
 }
