@@ -87,7 +87,8 @@ record RemoteImages(List<ManagerPeer> managers) implements ImageSource {
                     failures.add(e);
                     break;
                 }
-                data.writeTo(target);
+                // ByteString.writeTo would first copy the chunk.
+                data.newInput().transferTo(target);
                 position += data.size();
             }
             if (position == end) {
