@@ -116,14 +116,19 @@ public final class ServiceExtensions implements ServiceOptions {
                 }
             }
         }
-        checkReservedPorts(store.view(), specs, removed);
+        checkReservedPorts(store, specs, removed);
     }
 
     /**
      * Rejects newly published ports that an extension has reserved. A faulty plug-in cannot make this check fail, so
      * the check also applies to rollbacks.
      */
-    public void checkReservedPorts(View view, List<ServiceSpec> specs, Predicate<ServiceSpec> removed) {
+    public void checkReservedPorts(ManagerStore store, List<ServiceSpec> specs, Predicate<ServiceSpec> removed) {
+        if (specs.stream().allMatch(spec -> spec.getEndpoint().getPortsCount() == 0)) {
+            return;
+        }
+        store.requireLeader();
+        View view = store.localView();
         List<ServiceDefinition> services = new LazyList(() -> afterChange(specs, removed, view));
         for (ServiceSpec spec : specs) {
             List<Integer> added = addedPorts(spec, view);

@@ -187,7 +187,7 @@ public final class ServiceOperations {
                 .get(id)
                 .filter(service -> service.getMeta().getVersion().getIndex() == version)
                 .map(service -> target(view, service, revision).getSpec())
-                .ifPresent(spec -> extensions.checkReservedPorts(view, List.of(spec), other -> false));
+                .ifPresent(spec -> extensions.checkReservedPorts(store, List.of(spec), other -> false));
         return readBack(store.update(tx -> {
             Service service = getAtVersion(tx, id, version);
             Revision target = target(tx, service, revision);

@@ -121,7 +121,7 @@ public final class StackOperations {
             extensions.validate(store, request.spec().getServicesList(), service -> isPruned(service, request));
         } else {
             extensions.checkReservedPorts(
-                    store.view(), request.spec().getServicesList(), service -> isPruned(service, request));
+                    store, request.spec().getServicesList(), service -> isPruned(service, request));
         }
         List<Network> stackNetworks = request.spec().getNetworksList().stream()
                 .map(StackValidator::withDefaultDriver)
