@@ -16,38 +16,38 @@
   </licenses>
 
   <modules>
-    <module>bundles/grpc</module>
-    <module>bundles/protocol</module>
-    <module>bundles/api</module>
-    <module>bundles/template</module>
-    <module>bundles/compose</module>
-    <module>bundles/http</module>
-    <module>bundles/docker-json</module>
-    <module>bundles/store</module>
-    <module>bundles/raft</module>
-    <module>bundles/rpc</module>
-    <module>bundles/files</module>
-    <module>bundles/pki</module>
-    <module>bundles/control</module>
-    <module>bundles/allocator</module>
-    <module>bundles/scheduler</module>
-    <module>bundles/orchestrator</module>
-    <module>bundles/dispatcher</module>
-    <module>bundles/agent</module>
-    <module>bundles/node</module>
-    <module>bundles/runtime-process</module>
-    <module>bundles/runtime-docker</module>
-    <module>bundles/volume-local</module>
-    <module>bundles/plugins</module>
-    <module>bundles/shell</module>
+    <module>bundles/foundation/api</module>
+    <module>bundles/foundation/protocol</module>
+    <module>bundles/foundation/grpc</module>
+    <module>bundles/foundation/rpc</module>
+    <module>bundles/foundation/pki</module>
+    <module>bundles/foundation/store</module>
+    <module>bundles/foundation/files</module>
+    <module>bundles/foundation/template</module>
+    <module>bundles/foundation/http</module>
+    <module>bundles/foundation/plugins</module>
+    <module>bundles/foundation/node</module>
+    <module>bundles/foundation/testkit</module>
+    <module>bundles/manager/raft</module>
+    <module>bundles/manager/control</module>
+    <module>bundles/manager/orchestrator</module>
+    <module>bundles/manager/allocator</module>
+    <module>bundles/manager/scheduler</module>
+    <module>bundles/manager/dispatcher</module>
+    <module>bundles/worker/agent</module>
+    <module>bundles/worker/runtime-docker</module>
+    <module>bundles/worker/runtime-process</module>
+    <module>bundles/worker/volume-local</module>
+    <module>bundles/interfaces/shell</module>
+    <module>bundles/interfaces/compose</module>
+    <module>bundles/interfaces/docker-json</module>
+    <module>bundles/interfaces/docker-api</module>
+    <module>bundles/interfaces/dashboard</module>
+    <module>bundles/interfaces/metrics</module>
+    <module>bundles/features/images</module>
+    <module>bundles/features/jobs</module>
+    <module>bundles/features/alerts</module>
     <module>shell-commands</module>
-    <module>bundles/docker-api</module>
-    <module>bundles/dashboard</module>
-    <module>bundles/metrics</module>
-    <module>bundles/testkit</module>
-    <module>bundles/jobs</module>
-    <module>bundles/alerts</module>
-    <module>bundles/images</module>
     <module>plugins-network</module>
     <module>plugins-network/ingress</module>
     <module>plugins-network/names</module>
