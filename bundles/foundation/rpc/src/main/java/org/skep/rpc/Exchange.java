@@ -17,17 +17,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.skep.api.SkepException;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 
 /**
- * One end of a bidirectional streaming gRPC call. This object is the message sink ({@link Intake}) for outgoing
+ * One end of a bidirectional streaming gRPC call. This object is the message sink ({@link MessageSink}) for outgoing
  * messages, and passes incoming messages to another sink. Both directions apply backpressure. If the call fails, the
  * incoming sink fails with the call's {@link StatusRuntimeException}. Thread-safe.
  */
-public final class Exchange<I, O> implements Intake<O> {
+public final class Exchange<I, O> implements MessageSink<O> {
 
     // Set before the first message arrives.
-    private Intake<I> incoming;
+    private MessageSink<I> incoming;
     private CallStreamObserver<O> call;
     private boolean isServer;
     private Consumer<RuntimeException> abort;
@@ -41,8 +41,8 @@ public final class Exchange<I, O> implements Intake<O> {
     private Exchange() {}
 
     /** Starts a call as the client. Failing the returned sink cancels the call. */
-    public static <I, O> Intake<O> call(
-            Channel channel, MethodDescriptor<O, I> method, CallOptions options, Intake<I> incoming) {
+    public static <I, O> MessageSink<O> call(
+            Channel channel, MethodDescriptor<O, I> method, CallOptions options, MessageSink<I> incoming) {
         Exchange<I, O> exchange = new Exchange<>();
         exchange.incoming = incoming;
         ClientCalls.asyncBidiStreamingCall(channel.newCall(method, options), exchange.new Client());
@@ -55,7 +55,8 @@ public final class Exchange<I, O> implements Intake<O> {
      * @param handler called once with the sink for responses; returns the sink for requests
      * @return the observer for incoming requests
      */
-    public static <I, O> StreamObserver<I> serve(StreamObserver<O> responses, Function<Intake<O>, Intake<I>> handler) {
+    public static <I, O> StreamObserver<I> serve(
+            StreamObserver<O> responses, Function<MessageSink<O>, MessageSink<I>> handler) {
         Exchange<I, O> exchange = new Exchange<>();
         ServerCallStreamObserver<O> stream = (ServerCallStreamObserver<O>) responses;
         StreamObserver<I> server = exchange.new Server(stream);

@@ -23,8 +23,8 @@ import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.reach.VolumeAnswer;
 import org.skep.protocol.reach.VolumeDeletion;
 import org.skep.protocol.session.Inbox;
-import org.skep.protocol.session.Intake;
-import org.skep.protocol.session.ReachBroker;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeData;
@@ -37,7 +37,7 @@ import org.skep.store.testing.TestStore;
 import org.skep.store.volume.VolumeUse;
 
 /** Hosts with one volume and one backup repository in memory. They answer the leader's requests as agents do. */
-final class SimulatedHosts implements ReachBroker {
+final class SimulatedHosts implements NodeRequestBroker {
 
     static final String VOLUME = "data";
 
@@ -177,7 +177,7 @@ final class SimulatedHosts implements ReachBroker {
     }
 
     @Override
-    public Intake<ToNode> ask(String nodeId, ReachRequest request, Intake<FromNode> responses) {
+    public MessageSink<ToNode> ask(String nodeId, ReachRequest request, MessageSink<FromNode> responses) {
         try {
             if (observer.onRequest(nodeId)) {
                 List<FromNode.Builder> messages = handle(hosts.get(nodeId), nodeId, request);

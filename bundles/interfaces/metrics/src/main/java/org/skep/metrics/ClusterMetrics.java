@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.control.LocalTasks;
 import org.skep.control.Stacks;
-import org.skep.control.standing.Phase;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.Phase;
+import org.skep.control.status.ServiceState;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.TaskState;
@@ -26,7 +26,7 @@ record ClusterMetrics(List<Node> nodes, List<Service> services, LocalTasks tasks
     /** The counts of a service's status, without the slots. */
     private record ServiceCounts(Service service, long total, long running, long done, Phase phase) {
 
-        static ServiceCounts of(Standing status) {
+        static ServiceCounts of(ServiceState status) {
             return new ServiceCounts(status.service(), status.total(), status.running(), status.done(), status.phase());
         }
     }
@@ -63,7 +63,7 @@ record ClusterMetrics(List<Node> nodes, List<Service> services, LocalTasks tasks
         Map<String, Node> nodesById = nodes.stream().collect(Collectors.toMap(Node::getId, Function.identity()));
         // A Standing is the status of a service: its task counts and its convergence phase.
         List<ServiceCounts> statuses = services.stream()
-                .map(service -> Standing.of(
+                .map(service -> ServiceState.of(
                         service, tasks.ofService(service.getId()), id -> Optional.ofNullable(nodesById.get(id)), now))
                 .map(ServiceCounts::of)
                 .toList();

@@ -47,7 +47,7 @@ public interface Control {
     Logs logs();
 
     /** Returns the operations on running tasks: exec, resource usage and process lists. */
-    Reach reach();
+    TaskAccess taskAccess();
 
     Clusters clusters();
 

@@ -1,7 +1,7 @@
 package org.skep.control;
 
 import java.time.Duration;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.ServiceState;
 
 /** Watches the status of services. */
 public interface ServiceChanges {
@@ -18,7 +18,7 @@ public interface ServiceChanges {
          * @return null if {@code timeout} passes without a change
          * @throws org.skep.api.SkepException {@code NOT_FOUND} once the service is removed
          */
-        Standing next(Duration timeout) throws InterruptedException;
+        ServiceState next(Duration timeout) throws InterruptedException;
 
         @Override
         void close();

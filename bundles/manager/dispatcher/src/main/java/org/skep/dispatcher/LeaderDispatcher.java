@@ -45,9 +45,9 @@ import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.Dispatcher;
-import org.skep.protocol.session.Intake;
 import org.skep.protocol.session.LogBroker;
-import org.skep.protocol.session.ReachBroker;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.session.SessionListener;
 import org.skep.protocol.session.WorkerSession;
 import org.skep.rpc.Connections;
@@ -61,12 +61,12 @@ import org.skep.store.loop.StoreLoop;
 
 /**
  * The dispatcher on the leader. The dispatcher serves node sessions, log subscriptions and requests to nodes, such as
- * exec and stats ({@link ReachBroker}). The leader's own agent calls the dispatcher directly instead of using gRPC.
+ * exec and stats ({@link NodeRequestBroker}). The leader's own agent calls the dispatcher directly instead of using gRPC.
  */
-@Component(service = {Dispatcher.class, LogBroker.class, ReachBroker.class, LeaderDispatcher.class})
+@Component(service = {Dispatcher.class, LogBroker.class, NodeRequestBroker.class, LeaderDispatcher.class})
 @SatisfyingConditionTarget("(" + Condition.CONDITION_ID + "=" + Roles.LEADER + ")")
 @ServiceRanking(100)
-public final class LeaderDispatcher implements Dispatcher, LogBroker, ReachBroker {
+public final class LeaderDispatcher implements Dispatcher, LogBroker, NodeRequestBroker {
 
     private final Store store;
     private final Loop loop;
@@ -222,7 +222,7 @@ public final class LeaderDispatcher implements Dispatcher, LogBroker, ReachBroke
     }
 
     @Override
-    public Intake<ToNode> ask(String nodeId, ReachRequest request, Intake<FromNode> responses) {
+    public MessageSink<ToNode> ask(String nodeId, ReachRequest request, MessageSink<FromNode> responses) {
         return nodeRequests.ask(nodeId, request, responses);
     }
 

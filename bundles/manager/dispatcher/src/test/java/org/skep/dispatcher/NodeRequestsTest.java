@@ -24,7 +24,7 @@ import org.skep.protocol.reach.ListenRequest;
 import org.skep.protocol.reach.ReachGrpc;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 
 /** Tests requests from the leader to nodes. */
 class NodeRequestsTest extends RemoteSessionFixture {
@@ -36,7 +36,7 @@ class NodeRequestsTest extends RemoteSessionFixture {
     private final RecordingSink responses = new RecordingSink();
 
     /** Records the responses that it receives. */
-    private static final class RecordingSink implements Intake<FromNode> {
+    private static final class RecordingSink implements MessageSink<FromNode> {
         final List<FromNode> received = new ArrayList<>();
         CompletableFuture<Void> taking = CompletableFuture.completedFuture(null);
         boolean ended;
@@ -68,7 +68,7 @@ class NodeRequestsTest extends RemoteSessionFixture {
         Channel channel = server.from(daemon());
         RemoteWorker.open(loops, channel);
         RecordedCall<ListenRequest, ReachRequest> questions = listen(channel);
-        Intake<ToNode> toNode = leader.ask("n3", REQUEST, responses);
+        MessageSink<ToNode> toNode = leader.ask("n3", REQUEST, responses);
         loops.settle();
         assertThat(questions.messages).hasSize(1);
         assertThat(questions.last().getExec()).isEqualTo(REQUEST.getExec());
@@ -106,12 +106,13 @@ class NodeRequestsTest extends RemoteSessionFixture {
     void sendsRequestToLocalNodeDirectly() {
         FakeWorker own = new FakeWorker(leader, "n1");
         loops.settle();
-        Intake<ToNode> toNode = leader.ask("n1", REQUEST, responses);
+        MessageSink<ToNode> toNode = leader.ask("n1", REQUEST, responses);
         loops.settle();
         assertThat(own.questions).hasSize(1);
 
         List<ToNode> received = new ArrayList<>();
-        Intake<FromNode> answers = own.session.converse(own.questions.get(0).getId(), sinkInto(received));
+        MessageSink<FromNode> answers =
+                own.session.converse(own.questions.get(0).getId(), sinkInto(received));
         toNode.take(input("in"));
         answers.take(output("out"));
         answers.end();
@@ -221,7 +222,7 @@ class NodeRequestsTest extends RemoteSessionFixture {
         Channel channel = server.from(daemon());
         RemoteWorker.open(loops, channel);
         RecordedCall<ListenRequest, ReachRequest> questions = listen(channel);
-        Intake<ToNode> toNode = leader.ask("n3", REQUEST, responses);
+        MessageSink<ToNode> toNode = leader.ask("n3", REQUEST, responses);
         loops.settle();
         RecordedCall<FromNode, ToNode> received = RecordedCall.eager();
         openResponseStream(channel, received, questions.last().getId());
@@ -267,8 +268,8 @@ class NodeRequestsTest extends RemoteSessionFixture {
         return stream;
     }
 
-    private static Intake<ToNode> sinkInto(List<ToNode> received) {
-        return new Intake<>() {
+    private static MessageSink<ToNode> sinkInto(List<ToNode> received) {
+        return new MessageSink<>() {
             @Override
             public CompletionStage<Void> take(ToNode message) {
                 received.add(message);

@@ -30,7 +30,7 @@ import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.Dispatcher;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.SessionListener;
 import org.skep.protocol.session.WorkerSession;
 
@@ -146,9 +146,9 @@ final class FakeManager implements Dispatcher {
     }
 
     /** Records the worker's responses, and can simulate a slow reader. */
-    static final class Responses implements Intake<FromNode> {
+    static final class Responses implements MessageSink<FromNode> {
         final List<FromNode> heard = new CopyOnWriteArrayList<>();
-        final CompletableFuture<Intake<ToNode>> toNode = new CompletableFuture<>();
+        final CompletableFuture<MessageSink<ToNode>> toNode = new CompletableFuture<>();
         final CompletableFuture<Void> end = new CompletableFuture<>();
         volatile CompletableFuture<Void> taking = CompletableFuture.completedFuture(null);
 
@@ -254,7 +254,7 @@ final class FakeManager implements Dispatcher {
         }
 
         @Override
-        public Intake<FromNode> converse(String requestId, Intake<ToNode> furtherMessages) {
+        public MessageSink<FromNode> converse(String requestId, MessageSink<ToNode> furtherMessages) {
             if (rejectingResponses) {
                 throw SkepException.state("NOT_FOUND", "no such request: " + requestId, "");
             }

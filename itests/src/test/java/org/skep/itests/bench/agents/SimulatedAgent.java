@@ -42,7 +42,7 @@ import org.skep.protocol.Times;
 import org.skep.protocol.UpdateTaskStatusRequest;
 import org.skep.protocol.UpdateTaskStatusRequest.TaskStatusUpdate;
 import org.skep.protocol.pulse.PulseGrpc;
-import org.skep.protocol.session.Pulse;
+import org.skep.protocol.session.HeartbeatInterval;
 
 /**
  * A simulated worker that runs no real tasks. It communicates with its manager like a daemon, and reports each task as
@@ -157,7 +157,7 @@ final class SimulatedAgent {
                     stream.onNext(HeartbeatRequest.newBuilder().setSessionId(id).build());
                     nextHeartbeat = scheduler.schedule(
                             () -> sendHeartbeats(stream),
-                            Pulse.of(heartbeatPeriod).toMillis(),
+                            HeartbeatInterval.of(heartbeatPeriod).toMillis(),
                             TimeUnit.MILLISECONDS);
                 }
             }

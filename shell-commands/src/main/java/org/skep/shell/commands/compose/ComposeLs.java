@@ -17,7 +17,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.control.standing.TaskStatuses;
+import org.skep.control.status.TaskStatuses;
 import org.skep.protocol.Task;
 import org.skep.shell.commands.compose.project.ProjectServices;
 import picocli.CommandLine.Command;

@@ -19,7 +19,7 @@ import org.skep.api.runtime.NodeContainers;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.control.standing.TaskStatuses;
+import org.skep.control.status.TaskStatuses;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.value.HumanDurations;

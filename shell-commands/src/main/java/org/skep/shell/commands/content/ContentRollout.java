@@ -8,7 +8,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
-import org.skep.control.standing.Goal;
+import org.skep.control.status.Goal;
 import org.skep.protocol.Service;
 import org.skep.protocol.control.ContentUpdate;
 import org.skep.shell.commands.ConflictRetry;

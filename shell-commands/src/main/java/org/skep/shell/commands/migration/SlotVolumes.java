@@ -31,10 +31,10 @@ final class SlotVolumes {
                 .setSlot(slot)
                 .setNodeId(node.id());
         task.getSpecBuilder().getContainerBuilder().addAllMounts(named(spec));
-        TaskTemplates.Place place = new TaskTemplates.Place(
+        TaskTemplates.NodeFields nodeFields = new TaskTemplates.NodeFields(
                 node.hostname(),
                 text(node.json(), "Description.Platform.OS"),
                 text(node.json(), "Description.Platform.Architecture"));
-        return TaskTemplates.expand(task.build(), place).getMountsList();
+        return TaskTemplates.expand(task.build(), nodeFields).getMountsList();
     }
 }

@@ -8,9 +8,9 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
 import org.skep.control.Logs;
-import org.skep.control.standing.DeploymentStatus;
-import org.skep.control.standing.ServiceStatus;
-import org.skep.control.standing.UnavailableNodes;
+import org.skep.control.status.DeploymentStatus;
+import org.skep.control.status.ServiceStatus;
+import org.skep.control.status.UnavailableNodes;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.shell.commands.listing.TableText;
@@ -32,7 +32,7 @@ public record FailureReport(Control control, Session session) {
                     + (cause.state() == ServiceStatus.State.FAILED ? " failed: " : " is not ready: ")
                     + cause.reason());
             // If a task of the service is pending because nodes are unavailable, list those nodes.
-            if (cause.standing().places().stream().anyMatch(slot -> UnavailableNodes.affect(slot.task()))) {
+            if (cause.serviceState().slots().stream().anyMatch(slot -> UnavailableNodes.affect(slot.task()))) {
                 UnavailableNodes.describe(control.nodes().list())
                         .ifPresent(nodesMessage -> lines.add("  " + nodesMessage));
             }
@@ -42,7 +42,7 @@ public record FailureReport(Control control, Session session) {
         }
         status.waiting()
                 .forEach(service ->
-                        lines.add(service.name() + " " + service.standing().waitReason()));
+                        lines.add(service.name() + " " + service.serviceState().waitReason()));
         if (lines.size() > 1) {
             session.out().flush();
             lines.forEach(session.err()::println);

@@ -6,9 +6,9 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.command.StillRunning;
 import org.skep.control.Control;
-import org.skep.control.standing.DeploymentStatus;
-import org.skep.control.standing.DeploymentTracker;
-import org.skep.control.standing.Goal;
+import org.skep.control.status.DeploymentStatus;
+import org.skep.control.status.DeploymentTracker;
+import org.skep.control.status.Goal;
 import org.skep.protocol.Service;
 
 /** Waits for a service to converge to its spec, and shows the progress. */

@@ -9,9 +9,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.skep.control.standing.Place;
-import org.skep.control.standing.ServiceStatus;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.ServiceState;
+import org.skep.control.status.ServiceStatus;
+import org.skep.control.status.SlotStatus;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
@@ -47,7 +47,7 @@ final class ServiceProgress {
 
     List<ProgressLine> lines(ServiceStatus status) {
         // standing() returns the convergence status: the service's slots and task counts.
-        Standing convergence = status.standing();
+        ServiceState convergence = status.serviceState();
         if (convergence.onDemand()) {
             return List.of(ProgressLine.of("job", "starts on its schedule or with \"service run\""));
         }
@@ -69,7 +69,7 @@ final class ServiceProgress {
         return lines;
     }
 
-    private static List<ProgressLine> overall(Standing convergence) {
+    private static List<ProgressLine> overall(ServiceState convergence) {
         if (convergence.global() && convergence.total() == 0) {
             return List.of(ProgressLine.of("overall progress", "waiting for new tasks" + preStartSuffix(convergence)));
         }
@@ -89,7 +89,7 @@ final class ServiceProgress {
     }
 
     /** Names the pre-start step that the tasks wait for; empty if the tasks wait for no step. */
-    static String preStartSuffix(Standing convergence) {
+    static String preStartSuffix(ServiceState convergence) {
         if (convergence.held()) {
             return " (" + convergence.waitReason() + ")";
         }
@@ -97,7 +97,7 @@ final class ServiceProgress {
         return PreStartSteps.isBlocking(service) ? " (" + PreStartSteps.describe(service) + ")" : "";
     }
 
-    private static long maxActiveTasks(Standing convergence) {
+    private static long maxActiveTasks(ServiceState convergence) {
         long remaining = convergence.total() - convergence.done();
         return convergence.global()
                 ? remaining
@@ -122,14 +122,14 @@ final class ServiceProgress {
      * Returns one progress bar per slot. A slot without a task is blank on a terminal, and is not printed in plain
      * output.
      */
-    private Collection<ProgressLine> bars(Standing convergence) {
+    private Collection<ProgressLine> bars(ServiceState convergence) {
         Map<Integer, ProgressLine> bars = new TreeMap<>();
         for (int row = 1; row <= convergence.total() && !convergence.global(); row++) {
             String id = row + "/" + convergence.total();
             bars.put(row, new ProgressLine(id, id + ": ", ""));
         }
         // Show only the slots whose task matches the current spec and is on an available node.
-        convergence.places().stream().filter(Place::counts).forEach(slot -> {
+        convergence.slots().stream().filter(SlotStatus::counts).forEach(slot -> {
             int row = rowsBySlot.computeIfAbsent(slot.id(), id -> rowsBySlot.size() + 1);
             if (row <= convergence.total() || convergence.global()) {
                 String id =

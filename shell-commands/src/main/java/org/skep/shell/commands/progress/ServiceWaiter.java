@@ -11,9 +11,9 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
-import org.skep.control.standing.DeploymentStatus;
-import org.skep.control.standing.DeploymentTracker;
-import org.skep.control.standing.Goal;
+import org.skep.control.status.DeploymentStatus;
+import org.skep.control.status.DeploymentTracker;
+import org.skep.control.status.Goal;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.stack.StackChange;
@@ -124,7 +124,7 @@ public final class ServiceWaiter {
         if (status.result() == DeploymentStatus.Result.TIMED_OUT) {
             throw timedOut(service, goalPhrase, reason, "see \"service explain " + name + "\"");
         }
-        if (status.services().get(0).standing().paused()) {
+        if (status.services().get(0).serviceState().paused()) {
             throw SkepException.state(
                     "UPDATE_PAUSED", "service " + name + ": " + reason, "see \"service ps " + name + "\"");
         }

@@ -8,11 +8,11 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.command.StillRunning;
 import org.skep.control.Control;
-import org.skep.control.standing.DeploymentStatus;
-import org.skep.control.standing.DeploymentTracker;
-import org.skep.control.standing.Goal;
-import org.skep.control.standing.ServiceStatus;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.DeploymentStatus;
+import org.skep.control.status.DeploymentTracker;
+import org.skep.control.status.Goal;
+import org.skep.control.status.ServiceState;
+import org.skep.control.status.ServiceStatus;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 
@@ -73,7 +73,7 @@ public record StackConvergence(
 
     public static SkepException notConverged(String stack, DeploymentStatus status) {
         List<String> held = status.services().stream()
-                .filter(service -> service.standing().held())
+                .filter(service -> service.serviceState().held())
                 .map(ServiceStatus::name)
                 .toList();
         return SkepException.state(
@@ -85,7 +85,7 @@ public record StackConvergence(
 
     private static ProgressLine line(ServiceStatus serviceStatus) {
         // standing() returns the convergence status, which includes the service's task counts.
-        Standing convergence = serviceStatus.standing();
+        ServiceState convergence = serviceStatus.serviceState();
         String name = serviceStatus.name();
         if (convergence.held()) {
             return ProgressLine.of(name, convergence.waitReason());

@@ -12,11 +12,11 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.control.ServiceChanges.Follower;
-import org.skep.control.standing.DeploymentStatus;
-import org.skep.control.standing.DeploymentTracker;
-import org.skep.control.standing.Goal;
-import org.skep.control.standing.ServiceStatus;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.DeploymentStatus;
+import org.skep.control.status.DeploymentTracker;
+import org.skep.control.status.Goal;
+import org.skep.control.status.ServiceState;
+import org.skep.control.status.ServiceStatus;
 import org.skep.protocol.Service;
 
 /**
@@ -69,7 +69,7 @@ public record StatusPoller(Control control, InstantSource clock) {
     private Watch watch(String id, Goal goal, DeploymentTracker tracker, Instant deadline) throws InterruptedException {
         Follower subscription = control.changes().follow(id);
         try {
-            Standing initialStatus;
+            ServiceState initialStatus;
             while ((initialStatus = subscription.next(FIRST_STATUS_TIMEOUT)) == null) {
                 if (!clock.instant().isBefore(deadline)) {
                     throw SkepException.state(
@@ -107,7 +107,7 @@ public record StatusPoller(Control control, InstantSource clock) {
         for (Iterator<Watch> iterator = watches.iterator(); iterator.hasNext(); timeout = Duration.ZERO) {
             Watch watch = iterator.next();
             try {
-                Standing updatedStatus = watch.subscription().next(timeout);
+                ServiceState updatedStatus = watch.subscription().next(timeout);
                 if (updatedStatus != null) {
                     tracker.observe(watch.goal(), updatedStatus, clock.instant());
                 }

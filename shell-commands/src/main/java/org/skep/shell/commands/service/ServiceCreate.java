@@ -15,7 +15,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.control.plugin.ServiceOptions;
-import org.skep.control.standing.Goal;
+import org.skep.control.status.Goal;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.ReplicatedService;

@@ -13,7 +13,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.control.standing.Goal;
+import org.skep.control.status.Goal;
 import org.skep.protocol.Service;
 import org.skep.shell.commands.ConflictRetry;
 import org.skep.shell.commands.completion.RevisionNumbers;

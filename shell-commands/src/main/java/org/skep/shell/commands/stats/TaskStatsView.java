@@ -72,7 +72,7 @@ final class TaskStatsView implements Outcome.Frames {
             return Map.of();
         }
         // reach() sends the request to the nodes that run the tasks.
-        return control.reach().usage(running.stream().map(Task::getId).toList()).stream()
+        return control.taskAccess().usage(running.stream().map(Task::getId).toList()).stream()
                 .collect(Collectors.toMap(Usage::getTaskId, Function.identity(), (first, second) -> second));
     }
 

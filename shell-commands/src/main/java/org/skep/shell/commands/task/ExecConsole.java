@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.skep.api.command.Session;
 import org.skep.api.text.Secrecy;
-import org.skep.control.Reach;
+import org.skep.control.TaskAccess;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
 
@@ -16,7 +16,7 @@ import org.skep.protocol.reach.ExecPlace;
  * Connects a command that runs in a task to the user's standard streams or terminal. Records the command, the task and
  * the command's result in the audit log.
  */
-final class ExecConsole implements Reach.Console, AutoCloseable {
+final class ExecConsole implements TaskAccess.Console, AutoCloseable {
 
     private final Session session;
     private final boolean forwardsInput;
@@ -37,7 +37,7 @@ final class ExecConsole implements Reach.Console, AutoCloseable {
     }
 
     @Override
-    public void begin(ExecPlace target, Reach.Input commandInput) {
+    public void begin(ExecPlace target, TaskAccess.Input commandInput) {
         started = true;
         auditDetails.put("task", target.getTaskName());
         auditDetails.put("taskId", target.getTaskId());

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
-import org.skep.control.Reach;
+import org.skep.control.TaskAccess;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.WindowSize;
 
@@ -17,7 +17,7 @@ final class ExecInputPump implements AutoCloseable {
     private static final int CHUNK_SIZE = 32 << 10;
     private static final long JOIN_TIMEOUT_MILLIS = 1_000;
 
-    private final Reach.Input commandInput;
+    private final TaskAccess.Input commandInput;
     private final Thread reader;
 
     // The following fields are guarded by this. Only one message is in flight at a time; sending is true until it
@@ -26,7 +26,7 @@ final class ExecInputPump implements AutoCloseable {
     private boolean closed;
     private Optional<WindowSize> pendingSize = Optional.empty();
 
-    ExecInputPump(InputStream in, Reach.Input commandInput) {
+    ExecInputPump(InputStream in, TaskAccess.Input commandInput) {
         this.commandInput = commandInput;
         reader = new Thread(() -> read(in), Thread.currentThread().getName() + "-input");
         reader.setDaemon(true);

@@ -4,7 +4,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
-import org.skep.control.Reach;
+import org.skep.control.TaskAccess;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.WindowSize;
 import org.skep.shell.commands.service.Requesters;
@@ -32,14 +32,14 @@ public record TaskExecRunner(Control control, Session session) {
                 new ExecConsole(session, start.getCommandList(), start.getInput(), start.getTerminal())) {
             try {
                 // reach() sends the request to the task's node.
-                int status = control.reach().exec(start.build(), Requesters.of(session), console);
+                int status = control.taskAccess().exec(start.build(), Requesters.of(session), console);
                 console.setResult(status);
                 return Outcome.exit(status);
             } catch (SkepException e) {
                 console.setResult(e.code());
                 return switch (e.code()) {
-                    case Reach.COMMAND_NOT_FOUND -> Outcome.exit(NOT_FOUND, e);
-                    case Reach.COMMAND_NOT_EXECUTABLE -> Outcome.exit(NOT_EXECUTABLE, e);
+                    case TaskAccess.COMMAND_NOT_FOUND -> Outcome.exit(NOT_FOUND, e);
+                    case TaskAccess.COMMAND_NOT_EXECUTABLE -> Outcome.exit(NOT_EXECUTABLE, e);
                     default -> throw e;
                 };
             }

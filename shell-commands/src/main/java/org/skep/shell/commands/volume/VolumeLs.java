@@ -139,7 +139,7 @@ public final class VolumeLs implements ShellCommand {
     private static String expand(String name, Task task, NodeDescription node) {
         return TaskTemplates.expandVolumeName(
                 task,
-                new TaskTemplates.Place(
+                new TaskTemplates.NodeFields(
                         node.getHostname(),
                         node.getPlatform().getOs(),
                         node.getPlatform().getArchitecture()),

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
-import org.skep.control.Reach;
 import org.skep.control.ServiceChanges.Follower;
 import org.skep.control.Stacks;
-import org.skep.control.standing.Standing;
-import org.skep.control.standing.TaskStatuses;
+import org.skep.control.TaskAccess;
+import org.skep.control.status.ServiceState;
+import org.skep.control.status.TaskStatuses;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
@@ -121,14 +121,15 @@ class ComposeAttachedTest {
         follow(service -> List.of(Fakes.failed(task(service, 1, TaskState.REJECTED, 0), "no such mount source")));
 
         assertThatThrownBy(this::run).hasMessageContaining("no such mount source");
-        assertThat(control.reach.started).isEmpty();
+        assertThat(control.taskAccess.started).isEmpty();
         assertThat(control.services).isEmpty();
     }
 
     @Test
     void runFailsIfTheProgramIsNotFound() {
         follow(service -> List.of(task(service, 1, TaskState.STARTING, 0)));
-        control.reach.failure = Optional.of(SkepException.state(Reach.COMMAND_NOT_FOUND, "check: not found", ""));
+        control.taskAccess.failure =
+                Optional.of(SkepException.state(TaskAccess.COMMAND_NOT_FOUND, "check: not found", ""));
 
         assertThat(run()).startsWith("exit 127: ").contains("check: not found");
         assertThat(control.services).isEmpty();
@@ -137,7 +138,7 @@ class ComposeAttachedTest {
     @Test
     void runReturnsTheExitCodeOfItsProgram() {
         follow(service -> List.of(task(service, 1, TaskState.STARTING, 0)));
-        control.reach.status = 3;
+        control.taskAccess.status = 3;
 
         assertThat(run()).isEqualTo("exit 3");
         assertThat(control.services).isEmpty();
@@ -180,7 +181,7 @@ class ComposeAttachedTest {
     private void follow(Function<Service, List<Task>> tasks) {
         control.changes = id -> new Follower() {
             @Override
-            public Standing next(Duration timeout) {
+            public ServiceState next(Duration timeout) {
                 now = now.plus(timeout);
                 assertThat(now).as("the command returns").isBefore(Fakes.NOW.plusSeconds(900));
                 Service service = control.services().get(id);

@@ -22,7 +22,7 @@ import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.control.ServiceChanges.Follower;
 import org.skep.control.Stacks;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.ServiceState;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.LogContext;
@@ -113,7 +113,7 @@ class ComposeCommandsTest {
     private void allRun() {
         control.changes = id -> new Follower() {
             @Override
-            public Standing next(Duration timeout) {
+            public ServiceState next(Duration timeout) {
                 Service service = control.services().get(id);
                 Task[] tasks = LongStream.rangeClosed(
                                 1, service.getSpec().getReplicated().getReplicas())
@@ -604,12 +604,12 @@ class ComposeCommandsTest {
     @Test
     void execRunsCommandInContainer() {
         inProject("db", 1);
-        control.reach.status = 3;
+        control.taskAccess.status = 3;
 
         assertThat(printed(new ComposeExec(control), "--project-name", "shop", "-u", "root", "db", "ls", "-l"))
                 .isEqualTo("exit 3");
 
-        assertThat(control.reach.started).singleElement().satisfies(start -> {
+        assertThat(control.taskAccess.started).singleElement().satisfies(start -> {
             assertThat(start.getTaskId()).isEqualTo("shop_db.1");
             assertThat(start.getCommandList()).containsExactly("ls", "-l");
             assertThat(start.getTerminal()).isFalse();

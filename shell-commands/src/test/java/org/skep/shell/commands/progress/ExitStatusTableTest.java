@@ -24,7 +24,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.ServiceChanges.Follower;
 import org.skep.control.Stacks;
 import org.skep.control.plugin.ServiceOptions;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.ServiceState;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.LogMessage;
@@ -314,7 +314,7 @@ class ExitStatusTableTest {
             private boolean first = true;
 
             @Override
-            public Standing next(Duration timeout) {
+            public ServiceState next(Duration timeout) {
                 now = first ? now : now.plus(timeout);
                 first = false;
                 assertThat(elapsed()).as("seconds until the command returns").isLessThan(LIMIT_SECONDS);
@@ -336,7 +336,7 @@ class ExitStatusTableTest {
         return behavior == Behavior.STARTS ? 2 : SLOW_SECONDS;
     }
 
-    private Standing dependent() {
+    private ServiceState dependent() {
         if (succeeds(command, subject, behavior) && elapsed() > readyAt()) {
             return Fakes.serviceStatus(
                     now, app, task(app, 0, TaskState.RUNNING, readyAt() + 1, "").build());
@@ -356,7 +356,7 @@ class ExitStatusTableTest {
         return Fakes.serviceStatus(now, app, task.build());
     }
 
-    private Standing tested(Service service) {
+    private ServiceState tested(Service service) {
         List<Task.Builder> tasks =
                 switch (behavior) {
                     case STARTS, SLOW -> List.of(succeeding(service));

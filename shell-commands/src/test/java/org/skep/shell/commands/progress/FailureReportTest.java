@@ -3,8 +3,8 @@ package org.skep.shell.commands.progress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.skep.control.standing.DeploymentTracker;
-import org.skep.control.standing.Goal;
+import org.skep.control.status.DeploymentTracker;
+import org.skep.control.status.Goal;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;

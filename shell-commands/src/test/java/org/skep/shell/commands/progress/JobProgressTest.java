@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.skep.control.standing.DeploymentStatus;
-import org.skep.control.standing.DeploymentTracker;
-import org.skep.control.standing.Goal;
+import org.skep.control.status.DeploymentStatus;
+import org.skep.control.status.DeploymentTracker;
+import org.skep.control.status.Goal;
 import org.skep.protocol.GlobalJob;
 import org.skep.protocol.JobStatus;
 import org.skep.protocol.ReplicatedJob;

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.command.StillRunning;
 import org.skep.control.ServiceChanges.Follower;
-import org.skep.control.standing.Goal;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.Goal;
+import org.skep.control.status.ServiceState;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -28,17 +28,17 @@ class ServiceConvergenceTest {
 
     private final FakeSession session = new FakeSession();
     private final Service web = Fakes.service("web", 2);
-    private final List<Function<Instant, Standing>> scriptedStatuses = new ArrayList<>();
+    private final List<Function<Instant, ServiceState>> scriptedStatuses = new ArrayList<>();
     private Instant now = Fakes.NOW;
     private Duration limit = Duration.ofMinutes(5);
 
     /** Returns the next scripted status. If there is none, advances the clock by the timeout. */
     private Follower follower(String id) {
         return new Follower() {
-            private Function<Instant, Standing> last;
+            private Function<Instant, ServiceState> last;
 
             @Override
-            public Standing next(Duration timeout) throws InterruptedException {
+            public ServiceState next(Duration timeout) throws InterruptedException {
                 if (!scriptedStatuses.isEmpty()) {
                     now = now.plusMillis(100);
                     last = scriptedStatuses.remove(0);

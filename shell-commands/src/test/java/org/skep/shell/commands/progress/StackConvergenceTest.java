@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.command.StillRunning;
 import org.skep.api.runtime.ContainerLabels;
 import org.skep.control.ServiceChanges.Follower;
-import org.skep.control.standing.DeploymentTracker;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.DeploymentTracker;
+import org.skep.control.status.ServiceState;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
@@ -35,7 +35,7 @@ class StackConvergenceTest {
     private final Service web = Fakes.service("web", 1);
     private final Service db = Fakes.service("db", 1);
     /** The status of each service as a function of time. */
-    private final Map<String, Function<Instant, Standing>> statuses = new HashMap<>();
+    private final Map<String, Function<Instant, ServiceState>> statuses = new HashMap<>();
 
     private Instant now = Fakes.NOW;
 
@@ -45,7 +45,7 @@ class StackConvergenceTest {
             private boolean first = true;
 
             @Override
-            public Standing next(Duration timeout) throws InterruptedException {
+            public ServiceState next(Duration timeout) throws InterruptedException {
                 now = first ? now : now.plus(timeout);
                 first = false;
                 if (Duration.between(Fakes.NOW, now).compareTo(LIMIT) > 0) {

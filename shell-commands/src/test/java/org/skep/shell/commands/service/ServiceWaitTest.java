@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.ServiceState;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
@@ -29,7 +29,7 @@ class ServiceWaitTest {
     private final Service web = Fakes.service("web", 2);
     private Instant now = Fakes.NOW;
 
-    private static Standing with(Service service, Task... tasks) {
+    private static ServiceState with(Service service, Task... tasks) {
         return Fakes.serviceStatus(Fakes.NOW, service, tasks);
     }
 
@@ -44,7 +44,7 @@ class ServiceWaitTest {
     }
 
     /** The clock advances on each poll, also after the last status. */
-    private void await(List<Standing> statuses, String... words) {
+    private void await(List<ServiceState> statuses, String... words) {
         control.services.add(web);
         control.following(() -> now = now.plusSeconds(10), statuses);
         String[] line = Arrays.copyOf(words, words.length + 1);
@@ -99,7 +99,7 @@ class ServiceWaitTest {
     void failsWhenTheUpdateIsRolledBack() {
         String message = "update rolled back due to failure or early termination of task x: task: non-zero exit (1)";
         Task[] tasks = {task(1, TaskState.RUNNING), task(2, TaskState.RUNNING)};
-        Standing rolledBack = with(updating(UpdateState.ROLLBACK_COMPLETED, "rollback completed"), tasks);
+        ServiceState rolledBack = with(updating(UpdateState.ROLLBACK_COMPLETED, "rollback completed"), tasks);
 
         assertThatThrownBy(
                         () -> await(List.of(with(updating(UpdateState.ROLLBACK_STARTED, message), tasks), rolledBack)))

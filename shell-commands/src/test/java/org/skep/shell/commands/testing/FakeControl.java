@@ -29,16 +29,16 @@ import org.skep.control.Logs;
 import org.skep.control.Migrations;
 import org.skep.control.Networks;
 import org.skep.control.Nodes;
-import org.skep.control.Reach;
 import org.skep.control.Registries;
 import org.skep.control.Secrets;
 import org.skep.control.ServiceChanges;
 import org.skep.control.Services;
 import org.skep.control.SwarmUsers;
+import org.skep.control.TaskAccess;
 import org.skep.control.Tasks;
 import org.skep.control.Volumes;
-import org.skep.control.standing.ServiceTasks;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.ServiceState;
+import org.skep.control.status.ServiceTasks;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.LogMessage;
 import org.skep.protocol.Network;
@@ -59,9 +59,9 @@ import org.skep.protocol.access.UserChangeResult;
 import org.skep.protocol.control.Explanation;
 import org.skep.protocol.control.TaskCounts;
 import org.skep.protocol.control.UpdateVolumeRequest;
-import org.skep.protocol.reach.NetworkPath;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
+import org.skep.protocol.reach.NetworkPath;
 import org.skep.protocol.volume.VolumeMove;
 
 /** An in-memory {@code Control} that keeps the swarm's objects in lists. */
@@ -117,7 +117,7 @@ public final class FakeControl implements Control {
     public final List<String> rolledBack = new ArrayList<>();
     public final List<Events.Event> events = new ArrayList<>();
     public final FakeCluster cluster = new FakeCluster();
-    public final FakeTaskAccess reach = new FakeTaskAccess();
+    public final FakeTaskAccess taskAccess = new FakeTaskAccess();
     public final FakeBackups backups = new FakeBackups();
     public final FakeVolumeBackups volumeBackups = new FakeVolumeBackups(this);
     public final FakeRegistries registries = new FakeRegistries();
@@ -513,8 +513,8 @@ public final class FakeControl implements Control {
     }
 
     @Override
-    public Reach reach() {
-        return reach;
+    public TaskAccess taskAccess() {
+        return taskAccess;
     }
 
     @Override
@@ -538,16 +538,16 @@ public final class FakeControl implements Control {
     }
 
     /** Replays the statuses, and runs {@code tick} for each. */
-    public FakeControl following(Runnable tick, List<Standing> standings) {
+    public FakeControl following(Runnable tick, List<ServiceState> serviceStates) {
         changes = id -> new ServiceChanges.Follower() {
             private int next;
 
             @Override
-            public Standing next(Duration timeout) throws InterruptedException {
+            public ServiceState next(Duration timeout) throws InterruptedException {
                 if (next > 0) {
                     tick.run();
                 }
-                return next < standings.size() ? standings.get(next++) : null;
+                return next < serviceStates.size() ? serviceStates.get(next++) : null;
             }
 
             @Override

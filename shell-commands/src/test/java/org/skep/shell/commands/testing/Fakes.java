@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.skep.api.node.NodeConfig;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.ServiceState;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.EngineDescription;
@@ -136,8 +136,8 @@ public final class Fakes {
     }
 
     /** Returns the status of a service with these tasks in a one-node swarm. */
-    public static Standing serviceStatus(Instant now, Service service, Task... tasks) {
-        return Standing.of(
+    public static ServiceState serviceStatus(Instant now, Service service, Task... tasks) {
+        return ServiceState.of(
                 service, List.of(tasks), id -> Optional.of(node()).filter(node -> id.equals(node.getId())), now);
     }
 

@@ -43,7 +43,7 @@ import org.skep.store.loop.StoreLoop;
 public final class LeaderCa extends NodeCAGrpc.NodeCAImplBase implements LocalCa {
 
     private final Store store;
-    private final CsrIntake intake;
+    private final CsrRecorder recorder;
     private final Loop loop;
     private PendingCertificates pendingCertificates;
     private StoreLoop signerLoop;
@@ -53,7 +53,7 @@ public final class LeaderCa extends NodeCAGrpc.NodeCAImplBase implements LocalCa
     public LeaderCa(@Reference Store store, @Reference Loops loops) {
         this.store = store;
         loop = loops.open("skep-ca");
-        intake = new CsrIntake(store, new JoinRateLimiter(loop::now));
+        recorder = new CsrRecorder(store, new JoinRateLimiter(loop::now));
     }
 
     @Activate
@@ -68,7 +68,7 @@ public final class LeaderCa extends NodeCAGrpc.NodeCAImplBase implements LocalCa
     public void issueNodeCertificate(
             IssueNodeCertificateRequest request, StreamObserver<IssueNodeCertificateResponse> observer) {
         Caller caller = Caller.current();
-        send(intake.submit(caller.identity(), caller.address(), request), observer);
+        send(recorder.submit(caller.identity(), caller.address(), request), observer);
     }
 
     @Override
@@ -110,7 +110,7 @@ public final class LeaderCa extends NodeCAGrpc.NodeCAImplBase implements LocalCa
 
         @Override
         public IssueNodeCertificateResponse issue(IssueNodeCertificateRequest request) throws InterruptedException {
-            return await(intake.submit(Optional.of(self), "this node", request))
+            return await(recorder.submit(Optional.of(self), "this node", request))
                     .orElseThrow(() -> SkepException.state(
                             ErrorCodes.NO_LEADER, "timed out waiting for the certificate request to be committed", ""));
         }

@@ -33,10 +33,10 @@ public interface WorkerSession extends AutoCloseable {
      * @param input receives the manager's further messages; ends or fails when the manager cancels the request
      * @return the sink for responses; the first response carries the request ID
      */
-    Intake<FromNode> converse(String requestId, Intake<ToNode> input);
+    MessageSink<FromNode> converse(String requestId, MessageSink<ToNode> input);
 
     /** Like {@link #converse}, for large amounts of data, which must not delay heartbeats. */
-    default Intake<FromNode> converseBulk(String requestId, Intake<ToNode> input) {
+    default MessageSink<FromNode> converseBulk(String requestId, MessageSink<ToNode> input) {
         return converse(requestId, input);
     }
 

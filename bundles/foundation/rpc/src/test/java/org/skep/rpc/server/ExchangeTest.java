@@ -24,7 +24,7 @@ import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachGrpc;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 import org.skep.rpc.Exchange;
 import org.skep.rpc.RemoteErrors;
 
@@ -40,11 +40,11 @@ class ExchangeTest {
     private final RpcSwarmFixture swarm = new RpcSwarmFixture();
     private final RecordingSink<FromNode> leaderSink = new RecordingSink<>();
     private final RecordingSink<ToNode> nodeSink = new RecordingSink<>();
-    private final CompletableFuture<Intake<ToNode>> toNode = new CompletableFuture<>();
-    private Intake<FromNode> toLeader;
+    private final CompletableFuture<MessageSink<ToNode>> toNode = new CompletableFuture<>();
+    private MessageSink<FromNode> toLeader;
 
     /** Records messages, and accepts them when the test allows it. */
-    private static final class RecordingSink<T> implements Intake<T> {
+    private static final class RecordingSink<T> implements MessageSink<T> {
         final ConcurrentLinkedQueue<T> received = new ConcurrentLinkedQueue<>();
         final CompletableFuture<Void> taking = new CompletableFuture<>();
         final CompletableFuture<Void> end = new CompletableFuture<>();
@@ -136,7 +136,7 @@ class ExchangeTest {
 
     @Test
     void reportsCancellationToLeader() throws Exception {
-        Intake<ToNode> sender = toNode.get();
+        MessageSink<ToNode> sender = toNode.get();
         toLeader.fail(new IllegalStateException("gone"));
         assertThat(leaderSink.failure().getCode()).isEqualTo(Status.Code.CANCELLED);
         assertThat(sender.take(in())).isCompletedExceptionally();
@@ -144,7 +144,7 @@ class ExchangeTest {
 
     @Test
     void serverCompletionEndsBothDirections() throws Exception {
-        Intake<ToNode> sender = toNode.get();
+        MessageSink<ToNode> sender = toNode.get();
         sender.end();
         nodeSink.end.get();
         sender.fail(new IllegalStateException("too late to matter"));
@@ -173,7 +173,7 @@ class ExchangeTest {
                 .build();
     }
 
-    private static <T> CompletableFuture<Void> sendAll(Intake<T> to, T message) {
+    private static <T> CompletableFuture<Void> sendAll(MessageSink<T> to, T message) {
         return CompletableFuture.runAsync(() -> {
             for (int i = 0; i < MESSAGE_COUNT; i++) {
                 to.take(message).toCompletableFuture().join();

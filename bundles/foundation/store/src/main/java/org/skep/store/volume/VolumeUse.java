@@ -65,12 +65,12 @@ public record VolumeUse(View view) {
                 .get(task.getNodeId())
                 .orElse(Node.getDefaultInstance())
                 .getDescription();
-        TaskTemplates.Place place = new TaskTemplates.Place(
+        TaskTemplates.NodeFields nodeFields = new TaskTemplates.NodeFields(
                 node.getHostname(),
                 node.getPlatform().getOs(),
                 node.getPlatform().getArchitecture());
         try {
-            return Optional.of(TaskTemplates.expandVolumeName(task, place, mount.getSource()))
+            return Optional.of(TaskTemplates.expandVolumeName(task, nodeFields, mount.getSource()))
                     .filter(name -> !name.isEmpty());
         } catch (SkepException e) {
             // The node rejects the task with the same error.

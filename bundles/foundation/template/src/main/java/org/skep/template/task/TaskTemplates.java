@@ -24,14 +24,14 @@ public final class TaskTemplates {
     private static final String ACTION_START = "{{";
 
     /** The node information that is used to validate templates before a task has a node. */
-    private static final Place SAMPLE_NODE = new Place("host", "linux", "x86_64");
+    private static final NodeFields SAMPLE_NODE = new NodeFields("host", "linux", "x86_64");
 
     private final Fields data;
 
     /** The node information (host name and platform) that a task's templates can use. */
-    public record Place(String hostname, String os, String architecture) {}
+    public record NodeFields(String hostname, String os, String architecture) {}
 
-    private TaskTemplates(Task task, Place node) {
+    private TaskTemplates(Task task, NodeFields node) {
         Annotations service = task.getServiceAnnotations();
         data = Fields.of(Map.of(
                 "Service",
@@ -54,7 +54,7 @@ public final class TaskTemplates {
      *
      * @throws SkepException {@code TEMPLATE_INVALID}, naming the flag and its value
      */
-    public static ContainerSpec expand(Task task, Place node) {
+    public static ContainerSpec expand(Task task, NodeFields node) {
         ContainerSpec spec = task.getSpec().getContainer();
         return hasTemplates(spec) ? new TaskTemplates(task, node).expand(spec) : spec;
     }
@@ -95,7 +95,7 @@ public final class TaskTemplates {
      *
      * @throws SkepException if the template is invalid
      */
-    public static String expandVolumeName(Task task, Place node, String name) {
+    public static String expandVolumeName(Task task, NodeFields node, String name) {
         return new TaskTemplates(task, node).expand("--mount source", name);
     }
 
@@ -125,7 +125,8 @@ public final class TaskTemplates {
      * @param functions functions that look up a value by name
      * @throws SkepException if the template is invalid or cannot be rendered
      */
-    public static String expand(Task task, Place node, String content, Map<String, UnaryOperator<String>> functions) {
+    public static String expand(
+            Task task, NodeFields node, String content, Map<String, UnaryOperator<String>> functions) {
         return Template.parse(content, functions).render(new TaskTemplates(task, node).data);
     }
 

@@ -15,7 +15,8 @@ import org.skep.protocol.Task;
 
 class TaskTemplatesTest {
 
-    private static final TaskTemplates.Place PLACE = new TaskTemplates.Place("worker1", "linux", "x86_64");
+    private static final TaskTemplates.NodeFields NODE_FIELDS =
+            new TaskTemplates.NodeFields("worker1", "linux", "x86_64");
     private static final Annotations SERVICE =
             Annotations.newBuilder().setName("web").putLabels("tier", "front").build();
 
@@ -45,7 +46,7 @@ class TaskTemplatesTest {
             })
     void knowTheTaskItsServiceAndItsNode(String text, String expanded) {
         ContainerSpec spec =
-                TaskTemplates.expand(task(ContainerSpec.newBuilder().setHostname(text)), PLACE);
+                TaskTemplates.expand(task(ContainerSpec.newBuilder().setHostname(text)), NODE_FIELDS);
         assertThat(spec.getHostname()).isEqualTo(expanded);
     }
 
@@ -64,7 +65,7 @@ class TaskTemplatesTest {
                                 .setVolumeOptions(Mount.VolumeOptions.newBuilder()
                                         .putLabels("slot", slot)
                                         .setDriverConfig(Driver.newBuilder().putOptions("share", "/" + slot))))),
-                PLACE);
+                NODE_FIELDS);
 
         assertThat(spec.getImage()).isEqualTo("app:" + slot);
         assertThat(spec.getEnvList()).containsExactly("SLOT=3", "{{NAME=a=n1", "BARE");
@@ -80,7 +81,7 @@ class TaskTemplatesTest {
         Task everywhere = task(ContainerSpec.newBuilder().addEnv("SLOT={{.Task.Slot}}")).toBuilder()
                 .setSlot(0)
                 .build();
-        assertThat(TaskTemplates.expand(everywhere, PLACE).getEnvList()).containsExactly("SLOT=n1");
+        assertThat(TaskTemplates.expand(everywhere, NODE_FIELDS).getEnvList()).containsExactly("SLOT=n1");
     }
 
     @Test

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.skep.control.Stacks;
-import org.skep.control.standing.Phase;
-import org.skep.control.standing.Place;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.Phase;
+import org.skep.control.status.ServiceState;
+import org.skep.control.status.SlotStatus;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
@@ -21,7 +21,7 @@ final class ServiceView {
 
     private ServiceView() {}
 
-    static Map<String, Object> of(Standing status, boolean includeSlots) {
+    static Map<String, Object> of(ServiceState status, boolean includeSlots) {
         Service service = status.service();
         ServiceSpec spec = service.getSpec();
         return Map.ofEntries(
@@ -69,16 +69,16 @@ final class ServiceView {
     }
 
     /** Returns the slots that have not reached their desired state. */
-    private static List<Map<String, Object>> unconvergedSlots(Standing status) {
+    private static List<Map<String, Object>> unconvergedSlots(ServiceState status) {
         return status.phase() == Phase.CONVERGED
                 ? List.of()
-                : status.places().stream()
+                : status.slots().stream()
                         .filter(slot -> slot.phase() != Phase.CONVERGED && slot.counts())
                         .map(ServiceView::slot)
                         .toList();
     }
 
-    private static Map<String, Object> slot(Place slot) {
+    private static Map<String, Object> slot(SlotStatus slot) {
         return Map.of("name", slot.name(), "stuck", slot.phase() == Phase.STUCK, "why", slot.reasons());
     }
 

@@ -15,7 +15,7 @@ import org.skep.control.Clusters.ManagersStatus;
 import org.skep.control.Control;
 import org.skep.control.LocalTasks;
 import org.skep.control.Swarm;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.ServiceState;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
@@ -108,11 +108,11 @@ public final class SnapshotBuilder {
         Map<String, Object> serviceViews = new HashMap<>();
         Map<String, Object> taskViews = new HashMap<>();
         for (Service service : services) {
-            Standing status = Standing.of(
+            ServiceState status = ServiceState.of(
                     service, tasks.ofService(service.getId()), id -> Optional.ofNullable(nodesById.get(id)), now);
             serviceViews.put(service.getId(), ServiceView.of(status, includeTasks));
             if (includeTasks) {
-                status.places()
+                status.slots()
                         .forEach(slot ->
                                 taskViews.put(slot.task().getId(), TaskView.of(slot.task(), Optional.of(slot))));
             }

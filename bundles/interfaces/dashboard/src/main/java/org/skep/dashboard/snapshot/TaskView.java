@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.skep.control.standing.Phase;
-import org.skep.control.standing.Place;
+import org.skep.control.status.Phase;
+import org.skep.control.status.SlotStatus;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
@@ -24,7 +24,7 @@ final class TaskView {
     private TaskView() {}
 
     /** @param slot the status of the task's slot, if this task is the slot's current task */
-    static Map<String, Object> of(Task task, Optional<Place> slot) {
+    static Map<String, Object> of(Task task, Optional<SlotStatus> slot) {
         TaskStatus status = task.getStatus();
         boolean running = status.getState() == TaskState.RUNNING;
         return Map.ofEntries(
@@ -35,7 +35,9 @@ final class TaskView {
                 entry("state", status.getState().name().toLowerCase(Locale.ROOT)),
                 entry("wanted", task.getDesiredState().getNumber() <= TaskState.COMPLETE_VALUE),
                 entry("stuck", slot.filter(it -> it.phase() == Phase.STUCK).isPresent()),
-                entry("why", slot.filter(it -> !running).map(Place::reasons).orElse(List.of())),
+                entry(
+                        "why",
+                        slot.filter(it -> !running).map(SlotStatus::reasons).orElse(List.of())),
                 entry("error", status.getErr()),
                 entry("exit", status.getContainer().getExitCode()),
                 entry("since", Times.instant(status.getTimestamp()).toEpochMilli()),

@@ -19,13 +19,13 @@ import org.skep.control.Migrations;
 import org.skep.control.Networks;
 import org.skep.control.Nodes;
 import org.skep.control.Plugins;
-import org.skep.control.Reach;
 import org.skep.control.Registries;
 import org.skep.control.Secrets;
 import org.skep.control.ServiceChanges;
 import org.skep.control.Services;
 import org.skep.control.Stacks;
 import org.skep.control.SwarmUsers;
+import org.skep.control.TaskAccess;
 import org.skep.control.Tasks;
 import org.skep.control.Upgrades;
 import org.skep.control.VolumeBackups;
@@ -159,7 +159,7 @@ public final class ControlClient implements Control, LeaderCalls {
 
     /** Returns the client for exec, stats and top. */
     @Override
-    public Reach reach() {
+    public TaskAccess taskAccess() {
         Optional<Principal> caller = Principal.current();
         return new TaskAccessClient(
                 leader(), call -> caller.ifPresent(user -> local.authorizeForOlderLeader(user, call)));

@@ -8,37 +8,37 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.Reach;
+import org.skep.control.TaskAccess;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.ExecAnswer;
 import org.skep.protocol.control.ExecCall;
 import org.skep.protocol.control.ExecMessage;
+import org.skep.protocol.revision.Requester;
+import org.skep.protocol.session.Inbox;
+import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.ProcessList;
 import org.skep.protocol.reach.ProcessQuestion;
 import org.skep.protocol.reach.Usage;
 import org.skep.protocol.reach.UsageQuestion;
-import org.skep.protocol.revision.Requester;
-import org.skep.protocol.session.Inbox;
-import org.skep.protocol.session.Intake;
 import org.skep.rpc.Exchange;
 import org.skep.rpc.RemoteErrors;
 
 /**
- * Implements {@link Reach} (exec, stats and top for tasks) with calls to the leader. A running exec session ends if the
+ * Implements {@link TaskAccess} (exec, stats and top for tasks) with calls to the leader. A running exec session ends if the
  * leader that serves the session is lost.
  *
  * @param precheck authorizes an exec call on this manager before the call is sent
  */
-record TaskAccessClient(LeaderStub api, Consumer<ExecCall> precheck) implements Reach {
+record TaskAccessClient(LeaderStub api, Consumer<ExecCall> precheck) implements TaskAccess {
 
     @Override
     public int exec(ExecStart start, Requester by, Console console) throws InterruptedException {
         ExecCall call = ExecCall.newBuilder().setStart(start).setBy(by).build();
         precheck.accept(call);
         Inbox<ExecAnswer> responses = new Inbox<>();
-        Intake<ExecMessage> requests =
+        MessageSink<ExecMessage> requests =
                 Exchange.call(api.stub().getChannel(), ControlGrpc.getExecMethod(), CallOptions.DEFAULT, responses);
         try {
             requests.take(ExecMessage.newBuilder().setCall(call).build());
@@ -58,7 +58,7 @@ record TaskAccessClient(LeaderStub api, Consumer<ExecCall> precheck) implements 
         }
     }
 
-    private static int relayOutput(Inbox<ExecAnswer> responses, Intake<ExecMessage> requests, Console console)
+    private static int relayOutput(Inbox<ExecAnswer> responses, MessageSink<ExecMessage> requests, Console console)
             throws InterruptedException {
         for (Optional<ExecAnswer> next = responses.next(); next.isPresent(); next = responses.next()) {
             ExecAnswer response = next.get();

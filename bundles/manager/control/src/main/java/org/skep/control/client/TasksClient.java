@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.control.Tasks;
-import org.skep.control.standing.ServiceTasks;
+import org.skep.control.status.ServiceTasks;
 import org.skep.protocol.Node;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;

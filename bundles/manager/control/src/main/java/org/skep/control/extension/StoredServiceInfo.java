@@ -7,7 +7,7 @@ import org.skep.api.swarm.RunInfo;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.control.server.service.SpecDefinition;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.ServiceState;
 import org.skep.protocol.JobRun;
 import org.skep.protocol.Service;
 import org.skep.protocol.Times;
@@ -44,7 +44,7 @@ record StoredServiceInfo(Service service, View view, Instant now) implements Ser
 
     @Override
     public Phase phase() {
-        return switch (standing().phase()) {
+        return switch (serviceState().phase()) {
             case CONVERGED -> Phase.CONVERGED;
             case UNDER_WAY -> Phase.IN_PROGRESS;
             case STUCK -> Phase.STUCK;
@@ -53,11 +53,11 @@ record StoredServiceInfo(Service service, View view, Instant now) implements Ser
 
     @Override
     public String reason() {
-        return standing().reason();
+        return serviceState().reason();
     }
 
-    private Standing standing() {
-        return Standing.of(service, view.tasks().ofService(id()), view.nodes()::get, now);
+    private ServiceState serviceState() {
+        return ServiceState.of(service, view.tasks().ofService(id()), view.nodes()::get, now);
     }
 
     @Override

@@ -54,7 +54,7 @@ public final class SwarmAccess {
 
     private static Map<String, TaskUsage> measure(Control control, List<String> taskIds) throws InterruptedException {
         Map<String, TaskUsage> byTask = new HashMap<>();
-        for (Usage usage : control.reach().usage(taskIds)) {
+        for (Usage usage : control.taskAccess().usage(taskIds)) {
             byTask.put(
                     usage.getTaskId(),
                     new TaskUsage(

@@ -12,12 +12,12 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.Node;
+import org.skep.protocol.session.Inbox;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Inbox;
-import org.skep.protocol.session.Intake;
-import org.skep.protocol.session.ReachBroker;
 
 /**
  * Sends one request to many nodes, in batches and with a timeout.
@@ -26,7 +26,7 @@ import org.skep.protocol.session.ReachBroker;
  * @param onFailure creates a result from an error message, which names the node
  */
 public record NodeFanOut<A>(
-        ReachBroker broker,
+        NodeRequestBroker broker,
         ReachRequest request,
         BiFunction<String, FromNode, A> onResponse,
         Function<String, A> onFailure) {
@@ -52,7 +52,7 @@ public record NodeFanOut<A>(
 
     private Map<String, A> sendBatch(List<Node> nodes, long deadline) {
         Map<Node, Inbox<FromNode>> inboxes = new LinkedHashMap<>();
-        List<Intake<ToNode>> openRequests = new ArrayList<>();
+        List<MessageSink<ToNode>> openRequests = new ArrayList<>();
         for (Node node : nodes) {
             Inbox<FromNode> inbox = new Inbox<>();
             inboxes.put(node, inbox);
@@ -70,7 +70,7 @@ public record NodeFanOut<A>(
             Thread.currentThread().interrupt();
             throw SkepException.state(ErrorCodes.NO_LEADER, "this manager can no longer send requests to nodes", "");
         } finally {
-            openRequests.forEach(Intake::end);
+            openRequests.forEach(MessageSink::end);
             inboxes.values().forEach(Inbox::close);
         }
     }

@@ -29,8 +29,8 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.control.Control;
-import org.skep.control.Reach;
 import org.skep.control.Stacks;
+import org.skep.control.TaskAccess;
 import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
 import org.skep.control.server.authz.CallAuthorization;
@@ -62,12 +62,12 @@ import org.skep.protocol.access.UserRole;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.extension.PluginTransaction;
 import org.skep.protocol.extension.PluginWrite;
+import org.skep.protocol.revision.Requester;
+import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.FromNode;
-import org.skep.protocol.revision.Requester;
-import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.SnapshotDeletion;
 import org.skep.protocol.volume.SnapshotSelection;
@@ -229,7 +229,7 @@ class AuthorizationTest {
                                 .build())),
                 row("log in", Role.OPERATOR, control -> control.registries().login("r", "{}")),
                 row("exec", Role.OPERATOR, control -> exec(control, "none")),
-                row("ps options", Role.OPERATOR, control -> control.reach().processes("none", "e")),
+                row("ps options", Role.OPERATOR, control -> control.taskAccess().processes("none", "e")),
                 row("remove a node", Role.ADMIN, control -> control.nodes().remove("a", false)),
                 row("read a token", Role.ADMIN, control -> control.clusters()
                         .joinToken(NodeRole.NODE_ROLE_WORKER, false)),
@@ -358,9 +358,9 @@ class AuthorizationTest {
                 .setTaskId(task)
                 .addAllCommand(List.of("psql", "-c", "hunter2"))
                 .build();
-        control.reach().exec(start, BY, new Reach.Console() {
+        control.taskAccess().exec(start, BY, new TaskAccess.Console() {
             @Override
-            public void begin(ExecPlace place, Reach.Input input) {}
+            public void begin(ExecPlace place, TaskAccess.Input input) {}
 
             @Override
             public void output(ExecOutput output) {}

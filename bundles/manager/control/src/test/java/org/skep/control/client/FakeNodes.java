@@ -5,14 +5,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Intake;
-import org.skep.protocol.session.ReachBroker;
 
 /** A broker whose node responses are scripted by the test. */
-final class FakeNodes implements ReachBroker {
+final class FakeNodes implements NodeRequestBroker {
 
     final BlockingQueue<ReceivedRequest> asked = new LinkedBlockingQueue<>();
 
@@ -20,10 +20,10 @@ final class FakeNodes implements ReachBroker {
     record ReceivedRequest(
             String nodeId,
             ReachRequest request,
-            Intake<FromNode> answers,
+            MessageSink<FromNode> answers,
             BlockingQueue<ToNode> received,
             CompletableFuture<Void> over)
-            implements Intake<ToNode> {
+            implements MessageSink<ToNode> {
         @Override
         public CompletionStage<Void> take(ToNode message) {
             received.add(message);
@@ -42,7 +42,7 @@ final class FakeNodes implements ReachBroker {
     }
 
     @Override
-    public Intake<ToNode> ask(String nodeId, ReachRequest request, Intake<FromNode> answers) {
+    public MessageSink<ToNode> ask(String nodeId, ReachRequest request, MessageSink<FromNode> answers) {
         ReceivedRequest next =
                 new ReceivedRequest(nodeId, request, answers, new LinkedBlockingQueue<>(), new CompletableFuture<>());
         asked.add(next);

@@ -21,7 +21,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
-import org.skep.protocol.session.ReachBroker;
+import org.skep.protocol.session.NodeRequestBroker;
 
 /** Tests how the leader's responses and errors arrive at the caller. */
 class LeaderResponsesTest {
@@ -92,14 +92,14 @@ class LeaderResponsesTest {
     @ValueSource(strings = {"a", "b"})
     void reportsLeaderBugAsInternalError(String manager) {
         task("t");
-        ReachBroker broken = (node, request, answers) -> {
+        NodeRequestBroker broken = (node, request, answers) -> {
             throw new IllegalStateException("secret details");
         };
         managers.get("a").local.broker(broken);
 
         assertError(ErrorKind.INTERNAL, "INTERNAL", "internal error on the leader", () -> {
             try {
-                managers.get(manager).control.reach().usage(List.of("t"));
+                managers.get(manager).control.taskAccess().usage(List.of("t"));
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.control.Events.Event;
-import org.skep.control.Reach;
+import org.skep.control.TaskAccess;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Service;
@@ -29,6 +29,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
+import org.skep.protocol.revision.Requester;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
@@ -39,7 +40,6 @@ import org.skep.protocol.reach.ProcessList;
 import org.skep.protocol.reach.ProcessQuestion;
 import org.skep.protocol.reach.Usage;
 import org.skep.protocol.reach.UsageList;
-import org.skep.protocol.revision.Requester;
 
 /** Tests exec, stats and top, from the user's manager to the task's node. */
 class TaskAccessClientTest {
@@ -52,15 +52,15 @@ class TaskAccessClientTest {
     private final User user = new User();
 
     /** The console of a user who runs a command. */
-    private static final class User implements Reach.Console {
+    private static final class User implements TaskAccess.Console {
         final CompletableFuture<ExecPlace> place = new CompletableFuture<>();
-        final CompletableFuture<Reach.Input> input = new CompletableFuture<>();
+        final CompletableFuture<TaskAccess.Input> input = new CompletableFuture<>();
         final BlockingQueue<String> read = new LinkedBlockingQueue<>();
         final CompletableFuture<Void> reading = new CompletableFuture<>();
         volatile Thread thread;
 
         @Override
-        public void begin(ExecPlace where, Reach.Input command) {
+        public void begin(ExecPlace where, TaskAccess.Input command) {
             place.complete(where);
             input.complete(command);
         }
@@ -81,7 +81,7 @@ class TaskAccessClientTest {
                             .addCommand("-l")
                             .addCommand("API_KEY=hunter2")
                             .build();
-                    status.complete(manager.control.reach().exec(start, ANNA, this));
+                    status.complete(manager.control.taskAccess().exec(start, ANNA, this));
                 } catch (Exception e) {
                     status.completeExceptionally(e);
                 }
@@ -253,7 +253,8 @@ class TaskAccessClientTest {
         CompletableFuture<List<Usage>> usage = new CompletableFuture<>();
         new Thread(() -> {
                     try {
-                        usage.complete(managers.get(manager).control.reach().usage(List.of("t1", "t3", "t4", "t5")));
+                        usage.complete(
+                                managers.get(manager).control.taskAccess().usage(List.of("t1", "t3", "t4", "t5")));
                     } catch (Exception e) {
                         usage.completeExceptionally(e);
                     }
@@ -295,7 +296,7 @@ class TaskAccessClientTest {
     private CompletableFuture<ProcessList> processes(String task) {
         return CompletableFuture.supplyAsync(() -> {
             try {
-                return managers.get("b").control.reach().processes(task, "-ef");
+                return managers.get("b").control.taskAccess().processes(task, "-ef");
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }

@@ -26,7 +26,7 @@ import org.skep.control.server.service.TaskOperations;
 import org.skep.control.server.stack.StackOperations;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.session.LogBroker;
-import org.skep.protocol.session.ReachBroker;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Consensus;
 import org.skep.store.Proposer;
 import org.skep.store.Store;
@@ -41,7 +41,7 @@ public final class LocalControlFixture {
     private final ServiceWatches changes = new ServiceWatches(access);
     private final LogOperations logs = new LogOperations(access, Duration.ZERO);
     private final EventRecorder events = new EventRecorder(access);
-    private final TaskAccessOperations reach = new TaskAccessOperations(access, events, TIMEOUT);
+    private final TaskAccessOperations taskAccess = new TaskAccessOperations(access, events, TIMEOUT);
     private final ManagerDriverRegistry drivers = new ManagerDriverRegistry();
     private final ExtensionRegistry extensions = new ExtensionRegistry();
     private final LocalControl control = new LocalControl(
@@ -49,14 +49,14 @@ public final class LocalControlFixture {
             new StackOperations(
                     access,
                     new NetworkOperations(access, drivers),
-                    new VolumeOperations(access, drivers, reach),
+                    new VolumeOperations(access, drivers, taskAccess),
                     new PlacementStrategyRegistry(),
                     drivers),
             changes,
             new TaskOperations(access),
             new NodeOperations(access),
             new NetworkOperations(access, drivers),
-            new VolumeOperations(access, drivers, reach),
+            new VolumeOperations(access, drivers, taskAccess),
             new ConfigOperations(access),
             new SecretOperations(access),
             new PluginOperations(access),
@@ -64,14 +64,14 @@ public final class LocalControlFixture {
             new RegistryOperations(access),
             new ImageOperations(access),
             logs,
-            reach,
+            taskAccess,
             new ClusterOperations(access),
             new RebalanceOperations(access),
             events,
             new BackupOperations(
                     access,
                     new NetworkOperations(access, drivers),
-                    new VolumeOperations(access, drivers, reach),
+                    new VolumeOperations(access, drivers, taskAccess),
                     new PlacementStrategyRegistry(),
                     drivers),
             new ExtensionOperations(access, extensions, new PlacementStrategyRegistry(), drivers),
@@ -110,8 +110,8 @@ public final class LocalControlFixture {
         access.unbindProposer(proposer);
     }
 
-    public void broker(ReachBroker broker) {
-        reach.bindBroker(broker);
+    public void broker(NodeRequestBroker broker) {
+        taskAccess.bindBroker(broker);
     }
 
     public void broker(LogBroker broker) {

@@ -39,7 +39,7 @@ public final class ManagerFixture {
     public final TestStore store = new TestStore();
     public final ManagerStore access = new ManagerStore(Duration.ofMillis(50));
     public final ManagerDriverRegistry drivers = new ManagerDriverRegistry();
-    public final TaskAccessOperations reach = new TaskAccessOperations(access, new EventRecorder(access));
+    public final TaskAccessOperations taskAccess = new TaskAccessOperations(access, new EventRecorder(access));
 
     public static ManagerFixture leading() {
         ManagerFixture manager = new ManagerFixture();

@@ -46,7 +46,7 @@ class ManagerStoreTest {
         assertRefused("NOT_A_MANAGER", hint, () -> new ConfigOperations(outside).list());
         assertRefused("NOT_A_MANAGER", hint, () -> new NetworkOperations(outside, manager.drivers)
                 .create(ManagerFixture.network("a")));
-        assertRefused("NOT_A_MANAGER", hint, () -> new VolumeOperations(outside, manager.drivers, manager.reach)
+        assertRefused("NOT_A_MANAGER", hint, () -> new VolumeOperations(outside, manager.drivers, manager.taskAccess)
                 .remove("a", Set.of()));
         assertRefused("NOT_A_MANAGER", hint, () -> new ServiceWatches(outside).follow(Service.getDefaultInstance()));
     }

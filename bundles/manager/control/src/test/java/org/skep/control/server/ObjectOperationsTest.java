@@ -65,7 +65,8 @@ class ObjectOperationsTest {
     @Nested
     class Volumes {
 
-        private final VolumeOperations volumes = new VolumeOperations(manager.access, manager.drivers, manager.reach);
+        private final VolumeOperations volumes =
+                new VolumeOperations(manager.access, manager.drivers, manager.taskAccess);
 
         private VolumeSpec volume(String name, String driver, Map<String, String> options) {
             return VolumeSpec.newBuilder()
@@ -132,7 +133,7 @@ class ObjectOperationsTest {
 
         @Test
         void rejectsRemovalWhileInUse() {
-            manager.reach.bindBroker((node, request, answers) -> null);
+            manager.taskAccess.bindBroker((node, request, answers) -> null);
             Volume data = volumes.create(volume("data", "", Map.of()));
             ServiceSpec.Builder web = spec("web").toBuilder();
             web.getTaskBuilder()

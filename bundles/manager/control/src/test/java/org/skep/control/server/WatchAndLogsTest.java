@@ -56,12 +56,12 @@ class WatchAndLogsTest {
         @Test
         void startsWithCurrentStatusAndSkipsDuplicates() throws Exception {
             try (ServiceChanges.Follower follower = changes.follow(web)) {
-                assertThat(follower.next(TIMEOUT).places()).isEmpty();
+                assertThat(follower.next(TIMEOUT).slots()).isEmpty();
                 assertThat(follower.next(Duration.ZERO)).isNull();
 
                 manager.givenTask(ManagerFixture.task("t1", web.getId(), "web", 1, TaskState.NEW));
                 manager.givenTask(ManagerFixture.task("t2", web.getId(), "web", 2, TaskState.NEW));
-                assertThat(follower.next(TIMEOUT).places()).hasSize(2);
+                assertThat(follower.next(TIMEOUT).slots()).hasSize(2);
 
                 services.create(spec("other"), ANN);
                 assertThat(follower.next(Duration.ZERO)).isNull();

@@ -3,7 +3,7 @@ package org.skep.dispatcher.liveness;
 import java.time.Duration;
 import org.skep.dispatcher.session.SessionPeer;
 import org.skep.protocol.Times;
-import org.skep.protocol.session.Pulse;
+import org.skep.protocol.session.HeartbeatInterval;
 import org.skep.store.View;
 
 /**
@@ -69,6 +69,6 @@ public record HeartbeatTimeouts(Duration heartbeat) {
      * the moment its connection ended.
      */
     public Duration recentContactWindow() {
-        return Pulse.of(heartbeat).multipliedBy(2);
+        return HeartbeatInterval.of(heartbeat).multipliedBy(2);
     }
 }

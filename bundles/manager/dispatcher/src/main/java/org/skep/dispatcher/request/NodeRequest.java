@@ -8,27 +8,28 @@ import org.skep.api.SkepException;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 
 /**
- * A bidirectional request to a node. Each direction is an {@link Intake}, a message sink with flow control. The
+ * A bidirectional request to a node. Each direction is an {@link MessageSink}, a message sink with flow control. The
  * requester may send one message before the node accepts the request. Thread-safe.
  */
 public final class NodeRequest {
 
     private final String nodeId;
     private final ReachRequest request;
-    private final Intake<FromNode> responses;
+    private final MessageSink<FromNode> responses;
     private final Consumer<NodeRequest> onFinished;
 
     // Guarded by this.
-    private Intake<ToNode> node;
+    private MessageSink<ToNode> node;
     private ToNode bufferedMessage;
     private final CompletableFuture<Void> bufferedMessageDelivered = new CompletableFuture<>();
     private boolean finished;
 
     /** @param onFinished called once when the request finishes */
-    NodeRequest(String nodeId, ReachRequest request, Intake<FromNode> responses, Consumer<NodeRequest> onFinished) {
+    NodeRequest(
+            String nodeId, ReachRequest request, MessageSink<FromNode> responses, Consumer<NodeRequest> onFinished) {
         this.nodeId = nodeId;
         this.request = request;
         this.responses = responses;
@@ -64,8 +65,8 @@ public final class NodeRequest {
         finish(requester -> requester.fail(cause), nodeSink -> nodeSink.fail(cause));
     }
 
-    private void finish(Consumer<Intake<FromNode>> notifyRequester, Consumer<Intake<ToNode>> notifyNode) {
-        Intake<ToNode> nodeSink;
+    private void finish(Consumer<MessageSink<FromNode>> notifyRequester, Consumer<MessageSink<ToNode>> notifyNode) {
+        MessageSink<ToNode> nodeSink;
         synchronized (this) {
             if (finished) {
                 return;
@@ -90,7 +91,7 @@ public final class NodeRequest {
      *
      * @return the sink for the node's responses
      */
-    Intake<FromNode> accept(Intake<ToNode> toNode) {
+    MessageSink<FromNode> accept(MessageSink<ToNode> toNode) {
         ToNode buffered;
         synchronized (this) {
             if (finished || node != null) {
@@ -112,15 +113,15 @@ public final class NodeRequest {
     }
 
     /** Returns the sink for the requester's messages. */
-    Intake<ToNode> requesterSink() {
+    MessageSink<ToNode> requesterSink() {
         return new RequesterSink();
     }
 
-    private final class RequesterSink implements Intake<ToNode> {
+    private final class RequesterSink implements MessageSink<ToNode> {
         /** Sends a message to the node, or buffers the message until the node accepts the request. */
         @Override
         public CompletionStage<Void> take(ToNode message) {
-            Intake<ToNode> nodeSink;
+            MessageSink<ToNode> nodeSink;
             synchronized (NodeRequest.this) {
                 if (finished) {
                     return CompletableFuture.failedStage(alreadyFinished());
@@ -136,7 +137,7 @@ public final class NodeRequest {
 
         @Override
         public void end() {
-            finish(requester -> {}, Intake::end);
+            finish(requester -> {}, MessageSink::end);
         }
 
         @Override
@@ -145,7 +146,7 @@ public final class NodeRequest {
         }
     }
 
-    private final class ResponseSink implements Intake<FromNode> {
+    private final class ResponseSink implements MessageSink<FromNode> {
         @Override
         public CompletionStage<Void> take(FromNode message) {
             return finished() ? CompletableFuture.failedStage(alreadyFinished()) : responses.take(message);
@@ -153,7 +154,7 @@ public final class NodeRequest {
 
         @Override
         public void end() {
-            finish(Intake::end, Intake::end);
+            finish(MessageSink::end, MessageSink::end);
         }
 
         @Override

@@ -23,7 +23,7 @@ import org.skep.protocol.reach.ListenRequest;
 import org.skep.protocol.reach.ReachGrpc;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 import org.skep.rpc.Exchange;
 
 /**
@@ -65,15 +65,15 @@ public final class NodeRequestService extends ReachGrpc.ReachImplBase {
     }
 
     /**
-     * Routes a node's responses to the request that its first message names. An {@link Intake} is a message sink with
+     * Routes a node's responses to the request that its first message names. An {@link MessageSink} is a message sink with
      * flow control.
      */
-    private final class ResponseRouter implements Intake<FromNode> {
+    private final class ResponseRouter implements MessageSink<FromNode> {
         private final String nodeId;
-        private final Intake<ToNode> toNode;
-        private Intake<FromNode> responseSink;
+        private final MessageSink<ToNode> toNode;
+        private MessageSink<FromNode> responseSink;
 
-        ResponseRouter(String nodeId, Intake<ToNode> toNode) {
+        ResponseRouter(String nodeId, MessageSink<ToNode> toNode) {
             this.nodeId = nodeId;
             this.toNode = toNode;
         }

@@ -15,17 +15,17 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Intake;
-import org.skep.protocol.session.ReachBroker;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Store;
 import org.skep.store.loop.Loop;
 
 /**
  * Tracks the open requests to nodes, such as exec and stats. Only the addressed node may respond, and a request ends
- * with the session on which it was sent. Each direction of a request is an {@link Intake}, a message sink with flow
+ * with the session on which it was sent. Each direction of a request is an {@link MessageSink}, a message sink with flow
  * control. Thread-safe.
  */
-public final class NodeRequests implements ReachBroker {
+public final class NodeRequests implements NodeRequestBroker {
 
     /** Long enough for a node to reconnect to another manager, or for a connected node to accept a request. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -46,7 +46,7 @@ public final class NodeRequests implements ReachBroker {
 
     /** Sends a request to a node, and returns the sink for further messages to that node. */
     @Override
-    public Intake<ToNode> ask(String nodeId, ReachRequest request, Intake<FromNode> responses) {
+    public MessageSink<ToNode> ask(String nodeId, ReachRequest request, MessageSink<FromNode> responses) {
         ReachRequest withId = request.toBuilder().setId(Ids.random()).build();
         NodeRequest nodeRequest = new NodeRequest(
                 nodeId,
@@ -113,7 +113,7 @@ public final class NodeRequests implements ReachBroker {
      * @return the sink for the node's responses
      * @throws SkepException {@code NOT_FOUND} if the request has ended or was not sent to this node
      */
-    public Intake<FromNode> accept(String nodeId, String requestId, Intake<ToNode> toNode) {
+    public MessageSink<FromNode> accept(String nodeId, String requestId, MessageSink<ToNode> toNode) {
         NodeRequest nodeRequest = active.get(requestId);
         if (nodeRequest == null || !nodeRequest.nodeId().equals(nodeId)) {
             throw SkepException.state(ErrorCodes.NOT_FOUND, "node " + nodeId + " has no open request " + requestId, "");

@@ -17,7 +17,7 @@ import org.skep.protocol.file.FilePiece;
 import org.skep.protocol.file.FileRequest;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.WorkerSession;
 import org.skep.store.loop.Loop;
 
@@ -66,7 +66,7 @@ public final class LocalWorkerSession implements WorkerSession {
 
     /** Accepts a request, such as exec, and returns the sink for the agent's responses. */
     @Override
-    public Intake<FromNode> converse(String requestId, Intake<ToNode> toNode) {
+    public MessageSink<FromNode> converse(String requestId, MessageSink<ToNode> toNode) {
         return nodeRequests.accept(session.nodeId(), requestId, toNode);
     }
 

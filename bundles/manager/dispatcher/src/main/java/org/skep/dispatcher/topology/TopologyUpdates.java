@@ -254,7 +254,7 @@ final class TopologyUpdates {
         try {
             return TaskTemplates.expand(
                             task,
-                            new TaskTemplates.Place(
+                            new TaskTemplates.NodeFields(
                                     host.getHostname(),
                                     host.getPlatform().getOs(),
                                     host.getPlatform().getArchitecture()))

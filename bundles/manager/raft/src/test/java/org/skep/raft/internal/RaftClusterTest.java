@@ -402,10 +402,10 @@ class RaftClusterTest {
         List<TestRaftManager> managers = startThree();
         TestRaftManager a = managers.get(0);
         CountDownLatch hanging = new CountDownLatch(1);
-        CountDownLatch standing = new CountDownLatch(1);
+        CountDownLatch serviceState = new CountDownLatch(1);
         Store.Watch watch = a.store.watch(Set.of(Kind.CONFIG), changes -> {
             if (!changes.changes().isEmpty()) {
-                standing.countDown();
+                serviceState.countDown();
                 hold(hanging);
             }
         });
@@ -415,7 +415,7 @@ class RaftClusterTest {
                     tx.create(Config.newBuilder().setId("hangs").build());
                     return null;
                 }));
-                return standing.getCount() == 0;
+                return serviceState.getCount() == 0;
             });
             new RetryingLeaderClient(managers.subList(1, 3)).write("elsewhere");
         } finally {

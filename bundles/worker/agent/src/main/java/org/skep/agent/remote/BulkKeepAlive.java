@@ -9,29 +9,29 @@ import java.util.concurrent.TimeUnit;
 import org.skep.protocol.life.LifeGrpc;
 import org.skep.protocol.life.SignRequest;
 import org.skep.protocol.life.SignResponse;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 import org.skep.rpc.Connections;
 
 /**
  * Keeps the connection for file transfers open while a stream uses it. That connection closes if it receives nothing for
  * some seconds, but the other end of a stream may be silent for longer.
  */
-final class BulkKeepAlive<T> implements Intake<T> {
+final class BulkKeepAlive<T> implements MessageSink<T> {
     private static final long INTERVAL_SECONDS = 2;
 
     private final Channel channel;
     private final ScheduledExecutorService scheduler;
-    private final Intake<T> incoming;
+    private final MessageSink<T> incoming;
     private volatile Future<?> timer;
 
     /** @param incoming receives the stream's messages */
-    BulkKeepAlive(Channel channel, ScheduledExecutorService scheduler, Intake<T> incoming) {
+    BulkKeepAlive(Channel channel, ScheduledExecutorService scheduler, MessageSink<T> incoming) {
         this.channel = channel;
         this.scheduler = scheduler;
         this.incoming = incoming;
     }
 
-    Intake<T> start() {
+    MessageSink<T> start() {
         timer = scheduler.scheduleWithFixedDelay(this::send, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
         return this;
     }

@@ -19,11 +19,11 @@ import org.skep.protocol.HeartbeatRequest;
 import org.skep.protocol.HeartbeatResponse;
 import org.skep.protocol.Times;
 import org.skep.protocol.pulse.PulseGrpc;
-import org.skep.protocol.session.Pulse;
+import org.skep.protocol.session.HeartbeatInterval;
 import org.skep.protocol.session.SessionMetadata;
 
 /**
- * Sends heartbeats to the manager during a session, at the interval that {@link Pulse} derives from the manager's
+ * Sends heartbeats to the manager during a session, at the interval that {@link HeartbeatInterval} derives from the manager's
  * heartbeat period. All heartbeats share one streaming call. If the manager does not implement the streaming call, each
  * heartbeat is a unary call. Thread-safe.
  */
@@ -67,7 +67,8 @@ final class HeartbeatSender {
      */
     private void resetResponseTimeout() {
         Status timeoutStatus = Status.DEADLINE_EXCEEDED.withDescription("the manager does not answer");
-        responseTimeout = reschedule(responseTimeout, () -> fail(timeoutStatus), period.plus(Pulse.of(period)));
+        responseTimeout =
+                reschedule(responseTimeout, () -> fail(timeoutStatus), period.plus(HeartbeatInterval.of(period)));
     }
 
     private Future<?> reschedule(Future<?> scheduled, Runnable action, Duration delay) {
@@ -88,7 +89,7 @@ final class HeartbeatSender {
             if (stopped) {
                 return;
             }
-            nextHeartbeat = reschedule(nextHeartbeat, this::sendAndReschedule, Pulse.of(period));
+            nextHeartbeat = reschedule(nextHeartbeat, this::sendAndReschedule, HeartbeatInterval.of(period));
         }
         try {
             send();
@@ -168,8 +169,8 @@ final class HeartbeatSender {
                     period =
                             requestedPeriod.isZero() || requestedPeriod.isNegative() ? DEFAULT_PERIOD : requestedPeriod;
                     resetResponseTimeout();
-                    nextHeartbeat =
-                            reschedule(nextHeartbeat, HeartbeatSender.this::sendAndReschedule, Pulse.of(period));
+                    nextHeartbeat = reschedule(
+                            nextHeartbeat, HeartbeatSender.this::sendAndReschedule, HeartbeatInterval.of(period));
                 }
             }
         }

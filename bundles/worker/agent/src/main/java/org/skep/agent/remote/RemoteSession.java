@@ -37,7 +37,7 @@ import org.skep.protocol.reach.ListenRequest;
 import org.skep.protocol.reach.ReachGrpc;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.SessionListener;
 import org.skep.protocol.session.WorkerSession;
 import org.skep.rpc.Connections;
@@ -166,20 +166,22 @@ final class RemoteSession implements WorkerSession {
      * stream identifies the request.
      */
     @Override
-    public Intake<FromNode> converse(String requestId, Intake<ToNode> incomingMessages) {
+    public MessageSink<FromNode> converse(String requestId, MessageSink<ToNode> incomingMessages) {
         return converse(requestId, incomingMessages, CallOptions.DEFAULT);
     }
 
     @Override
-    public Intake<FromNode> converseBulk(String requestId, Intake<ToNode> incomingMessages) {
+    public MessageSink<FromNode> converseBulk(String requestId, MessageSink<ToNode> incomingMessages) {
         return converse(
                 requestId,
                 new BulkKeepAlive<>(channel, scheduler, incomingMessages).start(),
                 CallOptions.DEFAULT.withOption(Connections.BULK, true));
     }
 
-    private Intake<FromNode> converse(String requestId, Intake<ToNode> incomingMessages, CallOptions options) {
-        Intake<FromNode> responses = Exchange.call(channel, ReachGrpc.getConverseMethod(), options, incomingMessages);
+    private MessageSink<FromNode> converse(
+            String requestId, MessageSink<ToNode> incomingMessages, CallOptions options) {
+        MessageSink<FromNode> responses =
+                Exchange.call(channel, ReachGrpc.getConverseMethod(), options, incomingMessages);
         responses.take(FromNode.newBuilder().setRequestId(requestId).build());
         return responses;
     }

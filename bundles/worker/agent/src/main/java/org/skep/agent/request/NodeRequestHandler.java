@@ -19,7 +19,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.UsageQuestion;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.WorkerSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +66,7 @@ public final class NodeRequestHandler {
                 case EXEC -> {
                     TaskExecSession execSession =
                             new TaskExecSession(request.getExec(), blockingExecutor, execSessions::remove);
-                    Intake<FromNode> responseStream = session.converse(request.getId(), execSession);
+                    MessageSink<FromNode> responseStream = session.converse(request.getId(), execSession);
                     execSessions.add(execSession);
                     execSession.run(findRunning(execSession.taskId()), responseStream);
                 }
@@ -93,7 +93,7 @@ public final class NodeRequestHandler {
                 case VOLUME_TRANSFER -> {
                     VolumeTransferSession transfer =
                             new VolumeTransferSession(request.getVolumeTransfer(), attachments, blockingExecutor);
-                    Intake<FromNode> responseStream = session.converseBulk(request.getId(), transfer);
+                    MessageSink<FromNode> responseStream = session.converseBulk(request.getId(), transfer);
                     transfers.add(transfer);
                     transfer.start(responseStream).thenRun(() -> transfers.remove(transfer));
                 }

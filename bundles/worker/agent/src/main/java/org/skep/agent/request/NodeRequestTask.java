@@ -6,13 +6,13 @@ import java.util.concurrent.Executor;
 import org.skep.agent.InterruptibleWork;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 
 /**
- * Computes the single response to a manager's request in the background. As an {@link Intake}, this object receives the
+ * Computes the single response to a manager's request in the background. As an {@link MessageSink}, this object receives the
  * manager's side of the stream, and interrupts the work if the manager ends the stream.
  */
-final class NodeRequestTask implements Intake<ToNode> {
+final class NodeRequestTask implements MessageSink<ToNode> {
 
     private final CompletableFuture<FromNode> response = new CompletableFuture<>();
     private final InterruptibleWork<FromNode> work;
@@ -21,7 +21,7 @@ final class NodeRequestTask implements Intake<ToNode> {
         this.work = new InterruptibleWork<>(work, FromNode.getDefaultInstance(), response::complete);
     }
 
-    void start(Executor blockingExecutor, Intake<FromNode> responseStream) {
+    void start(Executor blockingExecutor, MessageSink<FromNode> responseStream) {
         blockingExecutor.execute(work);
         response.thenAccept(
                 result -> responseStream.take(result).whenComplete((unused, failure) -> responseStream.end()));

@@ -14,7 +14,7 @@ import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.reach.Usage;
 import org.skep.protocol.reach.UsageList;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Collects resource usage statistics of tasks for one request. Clients poll with short timeouts, so pending queries are
  * cancelled when the client disconnects. Otherwise each request to a hung engine would leak threads.
  */
-final class StatsCollector implements Intake<ToNode> {
+final class StatsCollector implements MessageSink<ToNode> {
 
     private static final Logger LOG = LoggerFactory.getLogger(StatsCollector.class);
 
@@ -37,7 +37,7 @@ final class StatsCollector implements Intake<ToNode> {
         }
     }
 
-    void start(Executor blockingExecutor, Intake<FromNode> responseStream) {
+    void start(Executor blockingExecutor, MessageSink<FromNode> responseStream) {
         queries.forEach(blockingExecutor::execute);
         CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)).thenRun(() -> {
             UsageList.Builder list = UsageList.newBuilder();

@@ -21,7 +21,7 @@ import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.Problem;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.reach.WindowSize;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * An exec or attach session in a task, for a remote client that sends the input and receives the output. The command is
  * killed when the client disconnects. Thread-safe.
  */
-final class TaskExecSession implements ExecSink, Intake<ToNode> {
+final class TaskExecSession implements ExecSink, MessageSink<ToNode> {
 
     private static final Logger LOG = LoggerFactory.getLogger(TaskExecSession.class);
 
@@ -40,7 +40,7 @@ final class TaskExecSession implements ExecSink, Intake<ToNode> {
     private final Executor blockingExecutor;
     private final Consumer<TaskExecSession> onClosed;
     private final CompletableFuture<Exec> exec = new CompletableFuture<>();
-    private volatile Intake<FromNode> responseStream;
+    private volatile MessageSink<FromNode> responseStream;
     private volatile boolean closed;
 
     /** @param onClosed called when the session has ended */
@@ -59,7 +59,7 @@ final class TaskExecSession implements ExecSink, Intake<ToNode> {
      *
      * @param controller the task's controller; empty if the task is not running on this node
      */
-    void run(Optional<ControllerHandle> controller, Intake<FromNode> responses) {
+    void run(Optional<ControllerHandle> controller, MessageSink<FromNode> responses) {
         responseStream = responses;
         // Run off the event loop, because the driver may call its engine.
         blockingExecutor.execute(() -> {

@@ -16,10 +16,10 @@ import org.skep.template.task.TaskTemplates;
 public final class SecretRenderer {
 
     private final SecretCache cache;
-    private final Supplier<TaskTemplates.Place> nodeInfo;
+    private final Supplier<TaskTemplates.NodeFields> nodeInfo;
 
     /** @param nodeInfo supplies this node's values for templates; may block */
-    public SecretRenderer(SecretCache cache, Supplier<TaskTemplates.Place> nodeInfo) {
+    public SecretRenderer(SecretCache cache, Supplier<TaskTemplates.NodeFields> nodeInfo) {
         this.cache = cache;
         this.nodeInfo = nodeInfo;
     }

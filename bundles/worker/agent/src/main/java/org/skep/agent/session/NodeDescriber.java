@@ -166,9 +166,9 @@ public final class NodeDescriber {
     }
 
     /** This node's values for task templates. Does not wait for {@link #describe}, which queries the engine. */
-    public TaskTemplates.Place templateValues() {
+    public TaskTemplates.NodeFields templateValues() {
         RuntimeInfo info = lastKnown();
-        return new TaskTemplates.Place(config.hostname(), info.os(), info.architecture());
+        return new TaskTemplates.NodeFields(config.hostname(), info.os(), info.architecture());
     }
 
     /** Returns the configured address of this node's Docker Engine. */

@@ -8,10 +8,10 @@ import org.skep.template.task.TaskTemplates;
 /** Expands the templates in a task's container spec once, before any resource is created for the task. */
 public final class TemplateExpander {
 
-    private final Supplier<TaskTemplates.Place> nodeInfo;
+    private final Supplier<TaskTemplates.NodeFields> nodeInfo;
 
     /** @param nodeInfo supplies this node's values for templates; may block */
-    public TemplateExpander(Supplier<TaskTemplates.Place> nodeInfo) {
+    public TemplateExpander(Supplier<TaskTemplates.NodeFields> nodeInfo) {
         this.nodeInfo = nodeInfo;
     }
 

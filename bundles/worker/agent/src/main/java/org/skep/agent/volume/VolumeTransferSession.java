@@ -26,14 +26,14 @@ import org.skep.protocol.Times;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.Inbox;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.volume.VolumeTransfer;
 import org.skep.protocol.volume.VolumeTransferOutput;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs one step of a volume's move on this node. The step is interrupted when the manager ends the request. */
-public final class VolumeTransferSession implements Intake<ToNode> {
+public final class VolumeTransferSession implements MessageSink<ToNode> {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeTransferSession.class);
     private static final int MAX_CHUNK_BYTES = 64 << 10;
 
@@ -43,7 +43,7 @@ public final class VolumeTransferSession implements Intake<ToNode> {
     private final Inbox<ToNode> input = new Inbox<>();
     private final CompletableFuture<VolumeTransferOutput> result = new CompletableFuture<>();
     private final InterruptibleWork<VolumeTransferOutput> work;
-    private volatile Intake<FromNode> responses;
+    private volatile MessageSink<FromNode> responses;
 
     public VolumeTransferSession(
             VolumeTransfer request, TaskAttachments attachments, ExecutorService blockingExecutor) {
@@ -54,7 +54,7 @@ public final class VolumeTransferSession implements Intake<ToNode> {
     }
 
     /** @return completes when the step has ended */
-    public CompletionStage<?> start(Intake<FromNode> responseStream) {
+    public CompletionStage<?> start(MessageSink<FromNode> responseStream) {
         responses = responseStream;
         blockingExecutor.execute(work);
         return result.thenAccept(

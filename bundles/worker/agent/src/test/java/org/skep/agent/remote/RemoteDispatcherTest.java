@@ -40,7 +40,7 @@ import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.SessionListener;
 import org.skep.protocol.session.WorkerSession;
 import org.skep.rpc.Connections;
@@ -200,7 +200,7 @@ class RemoteDispatcherTest {
         eventually("a node request arrives", () -> events.requests.size() == 1);
 
         CompletableFuture<Void> wanted = new CompletableFuture<>();
-        Intake<FromNode> answers = session.converse("r1", new Intake<ToNode>() {
+        MessageSink<FromNode> answers = session.converse("r1", new MessageSink<ToNode>() {
             @Override
             public CompletionStage<Void> take(ToNode message) {
                 return CompletableFuture.completedStage(null);

@@ -18,7 +18,7 @@ import org.skep.protocol.file.FilePiece;
 import org.skep.protocol.file.FileRequest;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Intake;
+import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.WorkerSession;
 
 class LogPublisherTest {
@@ -117,7 +117,7 @@ class LogPublisherTest {
         }
 
         @Override
-        public Intake<FromNode> converse(String requestId, Intake<ToNode> more) {
+        public MessageSink<FromNode> converse(String requestId, MessageSink<ToNode> more) {
             throw new UnsupportedOperationException();
         }
 

@@ -125,7 +125,7 @@ class NodeDescriberTest {
     void providesTemplateValues() {
         NodeDescriber describer = describer(config());
         describer.describe();
-        assertThat(describer.templateValues()).isEqualTo(new TaskTemplates.Place("host1", "linux", "s390x"));
+        assertThat(describer.templateValues()).isEqualTo(new TaskTemplates.NodeFields("host1", "linux", "s390x"));
     }
 
     @Test

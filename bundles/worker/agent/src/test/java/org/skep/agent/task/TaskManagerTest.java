@@ -80,11 +80,11 @@ class TaskManagerTest {
                         drivers,
                         new TaskAttachments(drivers, networks, () -> false),
                         networks,
-                        new TemplateExpander(TaskManagerTest::place),
+                        new TemplateExpander(TaskManagerTest::nodeFields),
                         new TaskSecretFiles(
                                 new SecretsDirectory(() -> stateDir, "node1"),
                                 drivers,
-                                new SecretRenderer(new SecretCache(), TaskManagerTest::place)),
+                                new SecretRenderer(new SecretCache(), TaskManagerTest::nodeFields)),
                         new LogArchiver(new LogArchive(stateDir, "node1", Clock.systemUTC())),
                         () -> false),
                 new TaskRecord(new TaskStateStore(stateDir, new SwarmMembership("node1", "cluster1")), record),
@@ -93,8 +93,8 @@ class TaskManagerTest {
         manager.advance();
     }
 
-    private static TaskTemplates.Place place() {
-        return new TaskTemplates.Place("host1", "linux", "x86_64");
+    private static TaskTemplates.NodeFields nodeFields() {
+        return new TaskTemplates.NodeFields("host1", "linux", "x86_64");
     }
 
     @Test

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.NodeContainers;
-import org.skep.control.standing.TaskStatuses;
+import org.skep.control.status.TaskStatuses;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.control.Logs;
-import org.skep.control.standing.TaskStatuses;
+import org.skep.control.status.TaskStatuses;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;

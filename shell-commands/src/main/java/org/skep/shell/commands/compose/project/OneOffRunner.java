@@ -15,16 +15,16 @@ import org.skep.api.runtime.NodeImages;
 import org.skep.compose.Project;
 import org.skep.compose.Service;
 import org.skep.control.Control;
-import org.skep.control.standing.DeploymentStatus;
-import org.skep.control.standing.Goal;
-import org.skep.control.standing.Place;
-import org.skep.control.standing.ServiceStatus;
-import org.skep.control.standing.TaskStatuses;
+import org.skep.control.status.DeploymentStatus;
+import org.skep.control.status.Goal;
+import org.skep.control.status.ServiceStatus;
+import org.skep.control.status.SlotStatus;
+import org.skep.control.status.TaskStatuses;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
-import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.protocol.reach.ExecStart;
 import org.skep.shell.commands.progress.FailureReport;
 import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.progress.StatusPoller;
@@ -98,7 +98,8 @@ public record OneOffRunner(
         Set<String> printed = new HashSet<>();
         DeploymentStatus status = new StatusPoller(control, clock)
                 .await(Map.of(serviceId, goal), ProjectDeployer.UNTIL_RUNNING, current -> {
-                    for (Place slot : current.services().get(0).standing().places()) {
+                    for (SlotStatus slot :
+                            current.services().get(0).serviceState().slots()) {
                         String reason = slot.task().getStatus().getErr();
                         if (TaskStatuses.isLive(slot.task()) && !reason.isEmpty() && printed.add(reason)) {
                             session.err().println("waiting: " + reason);
@@ -112,7 +113,7 @@ public record OneOffRunner(
             throw SkepException.state(
                     "TASK_REJECTED", "the command cannot start: " + FailureReport.summary(status, oneOff.name()), "");
         }
-        Task task = oneOff.standing().places().get(0).task();
+        Task task = oneOff.serviceState().slots().get(0).task();
         if (TaskStatuses.isLive(task)
                 || goal == Goal.TASK_STARTED && TaskStatuses.exitCode(task).isPresent()) {
             return task;

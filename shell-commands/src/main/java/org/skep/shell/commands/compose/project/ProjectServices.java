@@ -16,7 +16,7 @@ import org.skep.api.runtime.ContainerLabels;
 import org.skep.compose.SwarmNames;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
-import org.skep.control.standing.TaskStatuses;
+import org.skep.control.status.TaskStatuses;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.Protocol;
 import org.skep.protocol.PreStartSteps;

@@ -13,18 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.skep.api.SkepException;
-import org.skep.control.Reach;
+import org.skep.control.TaskAccess;
 import org.skep.docker.api.http.DisconnectWatcher;
 import org.skep.docker.json.Tree;
 import org.skep.http.Connection;
 import org.skep.http.Exchange;
 import org.skep.http.client.AnswerHead;
+import org.skep.protocol.revision.Requester;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.WindowSize;
-import org.skep.protocol.revision.Requester;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +59,7 @@ final class RemoteTaskExec {
     private long idleSince = System.nanoTime();
     private int exitCode;
     private Optional<WindowSize> size = Optional.empty();
-    private Optional<Reach.Input> input = Optional.empty();
+    private Optional<TaskAccess.Input> input = Optional.empty();
     private CompletionStage<Void> lastSend = CompletableFuture.completedStage(null);
 
     private enum Stage {
@@ -95,14 +95,14 @@ final class RemoteTaskExec {
      *
      * @param supportsMultiplexedType whether the client supports the content type for multiplexed streams
      */
-    void run(Reach taskAccess, Exchange exchange, boolean supportsMultiplexedType) {
+    void run(TaskAccess taskAccess, Exchange exchange, boolean supportsMultiplexedType) {
         begin();
         String streamType = supportsMultiplexedType && !command.getTerminal() ? "multiplexed" : "raw";
         run(taskAccess, new AttachedConsole(exchange, "application/vnd.docker." + streamType + "-stream"));
     }
 
     /** Runs the command in the background and discards its output. */
-    void detach(Reach taskAccess) {
+    void detach(TaskAccess taskAccess) {
         begin();
         disconnectWatcher.runAsync(() -> run(taskAccess, new DetachedConsole()));
     }
@@ -122,13 +122,13 @@ final class RemoteTaskExec {
         input = Optional.empty();
     }
 
-    private void run(Reach taskAccess, ExecConsole console) {
+    private void run(TaskAccess taskAccess, ExecConsole console) {
         int status = EXIT_NOT_EXECUTABLE;
         try (console) {
             try {
                 status = taskAccess.exec(startRequest(), requester, console);
             } catch (SkepException e) {
-                status = e.code().equals(Reach.COMMAND_NOT_FOUND) ? EXIT_NOT_FOUND : EXIT_NOT_EXECUTABLE;
+                status = e.code().equals(TaskAccess.COMMAND_NOT_FOUND) ? EXIT_NOT_FOUND : EXIT_NOT_EXECUTABLE;
                 console.fail(e);
             } finally {
                 // Record the status before closing the connection, because the client inspects it right afterwards.
@@ -188,10 +188,10 @@ final class RemoteTaskExec {
     }
 
     /** Receives the command's output. */
-    private abstract class ExecConsole implements Reach.Console, AutoCloseable {
+    private abstract class ExecConsole implements TaskAccess.Console, AutoCloseable {
 
         @Override
-        public void begin(ExecPlace place, Reach.Input execInput) {
+        public void begin(ExecPlace place, TaskAccess.Input execInput) {
             synchronized (RemoteTaskExec.this) {
                 input = Optional.of(execInput);
                 // Send the terminal size again, because it may have changed while the task was being located.
@@ -235,7 +235,7 @@ final class RemoteTaskExec {
         }
 
         @Override
-        public void begin(ExecPlace place, Reach.Input execInput) {
+        public void begin(ExecPlace place, TaskAccess.Input execInput) {
             super.begin(place, execInput);
             Map<String, String> headers = new HashMap<>(Map.of("Content-Type", contentType));
             boolean upgrade = exchange.header("Upgrade").isPresent();

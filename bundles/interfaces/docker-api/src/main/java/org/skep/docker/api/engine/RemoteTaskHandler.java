@@ -110,7 +110,7 @@ final class RemoteTaskHandler {
 
     /** Lists the task's processes, as {@code docker top} shows them, by querying the task's node. */
     private Map<String, Object> processes(Task task, String options) throws InterruptedException {
-        ProcessList list = requireControl().reach().processes(task.getId(), options);
+        ProcessList list = requireControl().taskAccess().processes(task.getId(), options);
         return new Tree()
                 .put("Titles", list.getTitlesList())
                 .put("Processes", Tree.list(list.getProcessesList(), ProcessRow::getValuesList))
@@ -206,11 +206,11 @@ final class RemoteTaskHandler {
                 .filter(size -> size.size() == 2)
                 .ifPresent(size -> exec.resize(size.get(1), size.get(0)));
         if (flag(options, "Detach")) {
-            exec.detach(requireControl().reach());
+            exec.detach(requireControl().taskAccess());
             call.respondEmpty(200);
         } else {
             exec.run(
-                    requireControl().reach(),
+                    requireControl().taskAccess(),
                     call.exchange(),
                     !call.version().isBefore(MULTIPLEXED_CONTENT_TYPE_MINOR_VERSION));
         }

@@ -64,7 +64,7 @@ record RemoteTaskStats(Supplier<Control> control, DisconnectWatcher disconnectWa
 
     /** Fetches the task's resource usage from its node. Returns empty if the task is not running. */
     private Optional<Usage> sample(Task task) throws InterruptedException {
-        return control.get().reach().usage(List.of(task.getId())).stream().findFirst();
+        return control.get().taskAccess().usage(List.of(task.getId())).stream().findFirst();
     }
 
     /**

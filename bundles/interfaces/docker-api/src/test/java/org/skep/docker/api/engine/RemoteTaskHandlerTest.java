@@ -23,7 +23,7 @@ import org.skep.api.command.Role;
 import org.skep.control.Control;
 import org.skep.control.HostAccessGuard;
 import org.skep.control.Logs;
-import org.skep.control.Reach;
+import org.skep.control.TaskAccess;
 import org.skep.control.Tasks;
 import org.skep.docker.api.testing.PartialStub;
 import org.skep.protocol.Annotations;
@@ -33,6 +33,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.control.TaskCounts;
+import org.skep.protocol.revision.Requester;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
@@ -40,7 +41,6 @@ import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.ProcessList;
 import org.skep.protocol.reach.ProcessRow;
 import org.skep.protocol.reach.Usage;
-import org.skep.protocol.revision.Requester;
 
 /** Tests requests for the containers of tasks on other nodes, which this node's engine does not have. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -137,7 +137,7 @@ class RemoteTaskHandlerTest {
     }
 
     /** Echoes its input and exits with status 3. The command {@code nosuch} does not exist. */
-    private static final class FakeTaskAccess implements Reach {
+    private static final class FakeTaskAccess implements TaskAccess {
         private final BlockingQueue<ExecInput> received = new LinkedBlockingQueue<>();
         private volatile ExecStart start;
         private volatile Requester requester;

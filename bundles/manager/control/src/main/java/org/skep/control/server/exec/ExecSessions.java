@@ -12,14 +12,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.Reach;
+import org.skep.control.TaskAccess;
 import org.skep.control.server.GrpcResponses;
 import org.skep.protocol.control.ExecAnswer;
 import org.skep.protocol.control.ExecCall;
 import org.skep.protocol.control.ExecMessage;
+import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
-import org.skep.protocol.session.Intake;
 import org.skep.rpc.Exchange;
 
 /** Serves exec calls. Each command has its own thread, which ends with the command. */
@@ -53,13 +53,13 @@ public final class ExecSessions {
     }
 
     /** One exec call. The first message starts the command; the following messages are its input. */
-    private final class ExecSession implements Intake<ExecMessage>, Reach.Console {
-        private final Intake<ExecAnswer> client;
+    private final class ExecSession implements MessageSink<ExecMessage>, TaskAccess.Console {
+        private final MessageSink<ExecAnswer> client;
         private final Context context;
-        private final CompletableFuture<Reach.Input> input = new CompletableFuture<>();
+        private final CompletableFuture<TaskAccess.Input> input = new CompletableFuture<>();
         private volatile Thread thread;
 
-        ExecSession(Intake<ExecAnswer> client, Context context) {
+        ExecSession(MessageSink<ExecAnswer> client, Context context) {
             this.context = context;
             this.client = client;
         }
@@ -105,7 +105,7 @@ public final class ExecSessions {
         }
 
         @Override
-        public void begin(ExecPlace taskLocation, Reach.Input commandInput) {
+        public void begin(ExecPlace taskLocation, TaskAccess.Input commandInput) {
             send(ExecAnswer.newBuilder().setPlace(taskLocation).build());
             input.complete(commandInput);
         }

@@ -16,7 +16,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.Reach;
+import org.skep.control.TaskAccess;
 import org.skep.control.access.Permission;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
@@ -33,6 +33,10 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.NetworkPathList;
+import org.skep.protocol.revision.Requester;
+import org.skep.protocol.session.Inbox;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
 import org.skep.protocol.reach.ExecStart;
@@ -44,10 +48,6 @@ import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.reach.Usage;
 import org.skep.protocol.reach.UsageList;
 import org.skep.protocol.reach.UsageQuestion;
-import org.skep.protocol.revision.Requester;
-import org.skep.protocol.session.Inbox;
-import org.skep.protocol.session.Intake;
-import org.skep.protocol.session.ReachBroker;
 import org.skep.store.View;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +64,7 @@ public final class TaskAccessOperations {
     private final ManagerStore store;
     private final EventRecorder events;
     private final Duration usageTimeout;
-    private volatile ReachBroker broker;
+    private volatile NodeRequestBroker broker;
 
     @Activate
     public TaskAccessOperations(@Reference ManagerStore store, @Reference EventRecorder events) {
@@ -81,11 +81,11 @@ public final class TaskAccessOperations {
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
-    public void bindBroker(ReachBroker service) {
+    public void bindBroker(NodeRequestBroker service) {
         broker = service;
     }
 
-    void unbindBroker(ReachBroker service) {
+    void unbindBroker(NodeRequestBroker service) {
         if (broker == service) {
             broker = null;
         }
@@ -112,8 +112,8 @@ public final class TaskAccessOperations {
         return new TaskProcessQuery(findRunningTask(view, task)).run(view, broker(), options);
     }
 
-    public ReachBroker broker() {
-        ReachBroker present = broker;
+    public NodeRequestBroker broker() {
+        NodeRequestBroker present = broker;
         if (present == null) {
             throw SkepException.state(
                     ErrorCodes.NO_LEADER, "cannot send requests to nodes: the swarm has no leader", "try again");
@@ -121,7 +121,7 @@ public final class TaskAccessOperations {
         return present;
     }
 
-    public int exec(ExecStart start, Requester by, Reach.Console console) throws InterruptedException {
+    public int exec(ExecStart start, Requester by, TaskAccess.Console console) throws InterruptedException {
         View view = store.view();
         Task task = start.getAttach()
                 ? TaskOperations.find(view, start.getTaskId())
@@ -129,7 +129,7 @@ public final class TaskAccessOperations {
         CallAuthorization.current().ifPresent(call -> new HostAccessPolicy(view).checkTask(call.check(view), task));
         ExecStart command = start.toBuilder().setTaskId(task.getId()).build();
         Inbox<FromNode> responses = new Inbox<>();
-        Intake<ToNode> nodeRequests = broker().ask(
+        MessageSink<ToNode> nodeRequests = broker().ask(
                         task.getNodeId(),
                         ReachRequest.newBuilder().setExec(command).build(),
                         responses);
@@ -151,7 +151,7 @@ public final class TaskAccessOperations {
         }
     }
 
-    private static int relayOutput(Inbox<FromNode> responses, Reach.Console console) throws InterruptedException {
+    private static int relayOutput(Inbox<FromNode> responses, TaskAccess.Console console) throws InterruptedException {
         for (Optional<FromNode> next = responses.next(); next.isPresent(); next = responses.next()) {
             ExecOutput output = next.get().getExec();
             switch (output.getWhatCase()) {
@@ -215,8 +215,8 @@ public final class TaskAccessOperations {
                             task.getNodeId(), node -> UsageQuestion.newBuilder())
                     .addTaskIds(id));
         }
-        ReachBroker present = broker();
-        Map<Inbox<FromNode>, Intake<ToNode>> pending = new LinkedHashMap<>();
+        NodeRequestBroker present = broker();
+        Map<Inbox<FromNode>, MessageSink<ToNode>> pending = new LinkedHashMap<>();
         requests.forEach((node, nodeRequest) -> {
             Inbox<FromNode> responses = new Inbox<>();
             ReachRequest request =

@@ -5,18 +5,18 @@ import org.skep.api.SkepException;
 import org.skep.control.server.NodeFanOut;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.Problem;
 import org.skep.protocol.reach.ProcessList;
 import org.skep.protocol.reach.ProcessQuestion;
 import org.skep.protocol.reach.ReachRequest;
-import org.skep.protocol.session.ReachBroker;
 import org.skep.store.View;
 
 /** Requests the process list of a running task from its node. */
 record TaskProcessQuery(Task task) {
 
     /** @param options options for {@code ps} */
-    ProcessList run(View view, ReachBroker broker, String options) {
+    ProcessList run(View view, NodeRequestBroker broker, String options) {
         ProcessQuestion request = ProcessQuestion.newBuilder()
                 .setTaskId(task.getId())
                 .setOptions(options)

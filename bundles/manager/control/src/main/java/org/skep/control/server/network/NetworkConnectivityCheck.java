@@ -12,12 +12,12 @@ import org.skep.control.server.ReferenceResolver;
 import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.NetworkPath;
 import org.skep.protocol.reach.PathAnswer;
 import org.skep.protocol.reach.PathQuestion;
 import org.skep.protocol.reach.ReachRequest;
-import org.skep.protocol.session.ReachBroker;
 import org.skep.store.View;
 
 /**
@@ -27,9 +27,9 @@ import org.skep.store.View;
 public final class NetworkConnectivityCheck {
 
     private final View view;
-    private final ReachBroker broker;
+    private final NodeRequestBroker broker;
 
-    public NetworkConnectivityCheck(View view, ReachBroker broker) {
+    public NetworkConnectivityCheck(View view, NodeRequestBroker broker) {
         this.view = view;
         this.broker = broker;
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.control.server.network.NetworkOperations;
-import org.skep.control.standing.TakenPorts;
+import org.skep.control.status.TakenPorts;
 import org.skep.protocol.EndpointSpec.ResolutionMode;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachmentConfig;

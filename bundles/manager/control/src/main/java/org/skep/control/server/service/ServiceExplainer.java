@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import org.skep.api.scheduling.PlacementStrategy;
 import org.skep.control.Services.Explanation;
 import org.skep.control.server.node.NodeOperations;
-import org.skep.control.standing.Place;
-import org.skep.control.standing.Standing;
-import org.skep.control.standing.UnavailableNodes;
+import org.skep.control.status.ServiceState;
+import org.skep.control.status.SlotStatus;
+import org.skep.control.status.UnavailableNodes;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -38,7 +38,7 @@ final class ServiceExplainer {
 
     private final View view;
     private final Service service;
-    private final Standing status;
+    private final ServiceState status;
     private final Instant now;
     private final List<Constraint> constraints;
 
@@ -46,7 +46,7 @@ final class ServiceExplainer {
         this.view = view;
         this.service = service;
         this.now = now;
-        this.status = Standing.of(service, view.tasks().allOfService(service.getId()), view.nodes()::get, now);
+        this.status = ServiceState.of(service, view.tasks().allOfService(service.getId()), view.nodes()::get, now);
         this.constraints =
                 Constraint.parseAll(service.getSpec().getTask().getPlacement().getConstraintsList());
     }
@@ -55,7 +55,7 @@ final class ServiceExplainer {
         String placementRules = placement();
         Optional<String> unavailable = UnavailableNodes.describe(view.nodes().all());
         // Each entry of places() is the status of one slot, or of one node for a global service.
-        Stream<Explanation> slots = status.places().stream().map(slot -> {
+        Stream<Explanation> slots = status.slots().stream().map(slot -> {
             List<String> reasons = new ArrayList<>(slot.reasons());
             if (isPlaced(slot.task())) {
                 // Insert the placement rules after the first reason.
@@ -74,7 +74,7 @@ final class ServiceExplainer {
                 ? view.nodes().all().stream().flatMap(node -> explainMissingTask(node).stream())
                 : describeMissingReplicas().map(this::ofService).stream();
         boolean isServing = !status.job()
-                && status.places().stream()
+                && status.slots().stream()
                         .filter(slot -> !PreStartSteps.isStep(slot.task()))
                         .anyMatch(slot -> slot.task().getStatus().getState() == TaskState.RUNNING);
         Stream<Explanation> endpoints =
@@ -189,7 +189,7 @@ final class ServiceExplainer {
     }
 
     private Optional<Explanation> explainMissingTask(Node node) {
-        if (status.places().stream().map(Place::id).anyMatch(node.getId()::equals)) {
+        if (status.slots().stream().map(SlotStatus::id).anyMatch(node.getId()::equals)) {
             return Optional.empty();
         }
         String name = NodeOperations.name(node);
@@ -205,7 +205,7 @@ final class ServiceExplainer {
         if (PreStartSteps.isBlocking(service)) {
             return Optional.of("new tasks wait for " + PreStartSteps.describe(service));
         }
-        long missingCount = status.total() - status.places().size();
+        long missingCount = status.total() - status.slots().size();
         if (status.job()) {
             long maxConcurrent = service.getSpec().getReplicatedJob().getMaxConcurrent();
             return Optional.of(status.done() + " of " + status.total() + " tasks have completed"

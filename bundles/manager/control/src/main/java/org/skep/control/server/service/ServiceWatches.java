@@ -17,7 +17,7 @@ import org.skep.api.SkepException;
 import org.skep.control.ServiceChanges;
 import org.skep.control.server.ControlErrors;
 import org.skep.control.server.ManagerStore;
-import org.skep.control.standing.Standing;
+import org.skep.control.status.ServiceState;
 import org.skep.protocol.Service;
 import org.skep.store.Changes;
 import org.skep.store.Kind;
@@ -82,7 +82,7 @@ public final class ServiceWatches {
         private volatile View latestView;
         private boolean hasUpdate;
         private boolean closed;
-        private Standing lastReturned;
+        private ServiceState lastReturned;
 
         ServiceWatch(Store source, String serviceId, long minIndex) {
             this.source = source;
@@ -103,12 +103,12 @@ public final class ServiceWatches {
         }
 
         @Override
-        public Standing next(Duration timeout) throws InterruptedException {
+        public ServiceState next(Duration timeout) throws InterruptedException {
             long deadline = System.nanoTime() + timeout.toNanos();
             while (true) {
                 boolean updated = await(deadline);
                 // The status also depends on the time, so compute it even without an update.
-                Optional<Standing> status = Optional.ofNullable(latestView).map(this::computeStatus);
+                Optional<ServiceState> status = Optional.ofNullable(latestView).map(this::computeStatus);
                 if (status.isPresent() && !status.get().equals(lastReturned)) {
                     lastReturned = status.get();
                     return lastReturned;
@@ -133,10 +133,10 @@ public final class ServiceWatches {
             return updated;
         }
 
-        private Standing computeStatus(View view) {
+        private ServiceState computeStatus(View view) {
             Service service =
                     view.services().get(serviceId).orElseThrow(() -> ControlErrors.notFound("service", serviceId));
-            return Standing.of(service, view.tasks().allOfService(serviceId), view.nodes()::get, clock.instant());
+            return ServiceState.of(service, view.tasks().allOfService(serviceId), view.nodes()::get, clock.instant());
         }
 
         @Override

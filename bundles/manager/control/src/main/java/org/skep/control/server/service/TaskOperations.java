@@ -11,7 +11,7 @@ import org.skep.api.SkepException;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.ReferenceResolver;
-import org.skep.control.standing.ServiceTasks;
+import org.skep.control.status.ServiceTasks;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.control.ControlGrpc;

@@ -11,7 +11,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
-import org.skep.protocol.session.ReachBroker;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Kind;
 import org.skep.store.Store;
 import org.skep.store.loop.Loop;
@@ -29,7 +29,7 @@ public final class VolumeController {
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     private final Store store;
-    private final ReachBroker broker;
+    private final NodeRequestBroker broker;
     private final Loop loop;
     private final Loop searchLoop;
     private final Loop surveyLoop;
@@ -41,7 +41,7 @@ public final class VolumeController {
     private final List<StoreLoop> storeLoops = new ArrayList<>();
 
     @Activate
-    public VolumeController(@Reference Store store, @Reference Loops loops, @Reference ReachBroker broker) {
+    public VolumeController(@Reference Store store, @Reference Loops loops, @Reference NodeRequestBroker broker) {
         this.store = store;
         this.broker = broker;
         this.loop = loops.open("skep-volumes");

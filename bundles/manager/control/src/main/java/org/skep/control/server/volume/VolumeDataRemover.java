@@ -12,11 +12,11 @@ import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.Node;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.Volume;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.VolumeAnswer;
 import org.skep.protocol.reach.VolumeDeletion;
-import org.skep.protocol.session.ReachBroker;
 import org.skep.store.View;
 
 /**
@@ -28,7 +28,7 @@ record VolumeDataRemover(Volume volume, View view) {
      * @return one line for each node on which data may remain
      * @throws org.skep.api.SkepException {@code IN_USE_BRIEFLY} if a node has stopping tasks that use the volume
      */
-    List<String> delete(ReachBroker broker, Set<String> externalNodeIds) {
+    List<String> delete(NodeRequestBroker broker, Set<String> externalNodeIds) {
         VolumeDeletion request = VolumeDeletion.newBuilder()
                 .setName(VolumeOperations.name(volume))
                 .setDriver(volume.getSpec().getDriver().getName())

@@ -21,7 +21,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.session.ReachBroker;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
@@ -58,7 +58,7 @@ final class VolumeMoveRun {
     private long reportedAt = System.nanoTime();
 
     /** @param group the volumes that share the move */
-    VolumeMoveRun(Store store, ReachBroker broker, InstantSource clock, List<Volume> group) {
+    VolumeMoveRun(Store store, NodeRequestBroker broker, InstantSource clock, List<Volume> group) {
         this.store = store;
         this.clock = clock;
         this.volumeIds = group.stream().map(Volume::getId).toList();

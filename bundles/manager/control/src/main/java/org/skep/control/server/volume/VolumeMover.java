@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.session.ReachBroker;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;
@@ -24,13 +24,13 @@ final class VolumeMover implements Reconciler {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
     private final Store store;
-    private final ReachBroker broker;
+    private final NodeRequestBroker broker;
     private final Loop loop;
     private final Executor executor;
     private final Set<String> startedMoveIds = new HashSet<>();
 
     /** @param executor runs the moves, and so limits how many run at once */
-    VolumeMover(Store store, ReachBroker broker, Loop loop, Executor executor) {
+    VolumeMover(Store store, NodeRequestBroker broker, Loop loop, Executor executor) {
         this.store = store;
         this.broker = broker;
         this.loop = loop;

@@ -20,12 +20,12 @@ import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.reach.VolumeDeletion;
-import org.skep.protocol.session.Intake;
-import org.skep.protocol.session.ReachBroker;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeMarker;
@@ -40,7 +40,7 @@ import org.skep.protocol.volume.VolumeTransferOutput;
  *
  * @param whileWaiting runs at least every second during a request
  */
-public record VolumeNodes(ReachBroker broker, Waiting whileWaiting) {
+public record VolumeNodes(NodeRequestBroker broker, Waiting whileWaiting) {
     /** The code of a request that failed because a connection to the node was missing or lost. */
     static final String UNREACHABLE = "NODE_UNREACHABLE";
 
@@ -92,7 +92,7 @@ public record VolumeNodes(ReachBroker broker, Waiting whileWaiting) {
     }
 
     /** Sends the query to all the nodes at once, and returns their reports by node ID. */
-    static Map<String, VolumeReport> queryAll(ReachBroker broker, List<Node> nodes, VolumeQuery query) {
+    static Map<String, VolumeReport> queryAll(NodeRequestBroker broker, List<Node> nodes, VolumeQuery query) {
         if (query.getNamesCount() == 0) {
             return Map.of();
         }
@@ -145,7 +145,7 @@ public record VolumeNodes(ReachBroker broker, Waiting whileWaiting) {
 
     private FromNode ask(Node node, ReachRequest.Builder request) throws InterruptedException {
         CompletableFuture<FromNode> response = new CompletableFuture<>();
-        Intake<ToNode> toNode = broker.ask(node.getId(), request.build(), new Responses(node, response) {
+        MessageSink<ToNode> toNode = broker.ask(node.getId(), request.build(), new Responses(node, response) {
             @Override
             public CompletionStage<Void> take(FromNode message) {
                 response.complete(message);
@@ -170,11 +170,11 @@ public record VolumeNodes(ReachBroker broker, Waiting whileWaiting) {
         CompletableFuture<Void> failed = new CompletableFuture<>();
         Relay sender = new Relay(source, transferred, failed);
         Relay receiver = new Relay(destination, new AtomicLong(), failed);
-        Intake<ToNode> toSource = sender.start(settings.toBuilder().setStep(VolumeTransfer.Step.SEND));
+        MessageSink<ToNode> toSource = sender.start(settings.toBuilder().setStep(VolumeTransfer.Step.SEND));
         try {
             receiver.peer.complete(toSource);
             await(source, CompletableFuture.anyOf(sender.startedAt, failed), () -> 0);
-            Intake<ToNode> toDestination = receiver.start(
+            MessageSink<ToNode> toDestination = receiver.start(
                     settings.toBuilder().setStep(VolumeTransfer.Step.RECEIVE).setStartedAt(sender.startedAt.join()));
             try {
                 sender.peer.complete(toDestination);
@@ -225,7 +225,7 @@ public record VolumeNodes(ReachBroker broker, Waiting whileWaiting) {
     }
 
     /** Fails a result if the node's responses end before the result is complete. */
-    private abstract static class Responses implements Intake<FromNode> {
+    private abstract static class Responses implements MessageSink<FromNode> {
         private final Node node;
         private final CompletableFuture<?> result;
 
@@ -246,11 +246,11 @@ public record VolumeNodes(ReachBroker broker, Waiting whileWaiting) {
     }
 
     /** Passes the output of one node's rsync to the other node, with the flow control of both streams. */
-    private final class Relay implements Intake<FromNode> {
+    private final class Relay implements MessageSink<FromNode> {
         private final Node node;
         private final AtomicLong bytes;
         private final CompletableFuture<Void> failed;
-        private final CompletableFuture<Intake<ToNode>> peer = new CompletableFuture<>();
+        private final CompletableFuture<MessageSink<ToNode>> peer = new CompletableFuture<>();
         private final CompletableFuture<Timestamp> startedAt = new CompletableFuture<>();
         private final CompletableFuture<Void> done = new CompletableFuture<>();
 
@@ -260,7 +260,7 @@ public record VolumeNodes(ReachBroker broker, Waiting whileWaiting) {
             this.failed = failed;
         }
 
-        Intake<ToNode> start(VolumeTransfer.Builder request) {
+        MessageSink<ToNode> start(VolumeTransfer.Builder request) {
             return broker.ask(
                     node.getId(),
                     ReachRequest.newBuilder().setVolumeTransfer(request).build(),

@@ -7,7 +7,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.session.ReachBroker;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
@@ -31,12 +31,12 @@ final class VolumeSearch implements Reconciler {
     private static final int NAMES_PER_REQUEST = 200;
 
     private final Store store;
-    private final ReachBroker broker;
+    private final NodeRequestBroker broker;
 
     /** Whether a volume waits until more nodes can answer. */
     private boolean awaitingNodes;
 
-    VolumeSearch(Store store, ReachBroker broker) {
+    VolumeSearch(Store store, NodeRequestBroker broker) {
         this.store = store;
         this.broker = broker;
     }

@@ -12,7 +12,7 @@ import org.skep.api.SkepException;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.session.ReachBroker;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Store;
@@ -42,11 +42,11 @@ final class VolumeSurvey {
     private record Schedule(Instant next, Duration interval) {}
 
     private final Store store;
-    private final ReachBroker broker;
+    private final NodeRequestBroker broker;
     private final InstantSource clock;
     private Map<Key, Schedule> schedules = new HashMap<>();
 
-    VolumeSurvey(Store store, ReachBroker broker, InstantSource clock) {
+    VolumeSurvey(Store store, NodeRequestBroker broker, InstantSource clock) {
         this.store = store;
         this.broker = broker;
         this.clock = clock;

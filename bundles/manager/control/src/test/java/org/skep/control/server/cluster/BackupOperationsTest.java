@@ -38,7 +38,7 @@ class BackupOperationsTest {
     private final BackupOperations backups = new BackupOperations(
             manager.access,
             networks,
-            new VolumeOperations(manager.access, manager.drivers, manager.reach),
+            new VolumeOperations(manager.access, manager.drivers, manager.taskAccess),
             new PlacementStrategyRegistry(),
             manager.drivers);
 

@@ -83,7 +83,7 @@ class ServiceExplainerTest {
     @Test
     void explainsEndpointsOfRunningService() {
         manager.givenTask(webTask("t1", TaskState.RUNNING, ""));
-        assertThat(reach())
+        assertThat(taskAccess())
                 .containsExactly(
                         "publishes no port, so it is not reachable from outside the swarm",
                         "is not attached to a network that other services can use");
@@ -104,7 +104,7 @@ class ServiceExplainerTest {
             node.getDescriptionBuilder().getNetworkingBuilder().addPortsTaken(port);
             tx.update(node.build());
         });
-        assertThat(reach())
+        assertThat(taskAccess())
                 .containsExactly(
                         "publishes port 80/tcp on every node",
                         "port 80/tcp is in use by another program on node alpha",
@@ -113,10 +113,10 @@ class ServiceExplainerTest {
         ServiceSpec.Builder client = spec("client").toBuilder();
         client.getTaskBuilder().addNetworksBuilder().setTarget("f");
         services.create(client.build(), ANN);
-        assertThat(reach()).contains("services on network front reach it as web");
+        assertThat(taskAccess()).contains("services on network front reach it as web");
     }
 
-    private List<String> reach() {
+    private List<String> taskAccess() {
         return services.explain("web").get(1).reasons();
     }
 

@@ -50,7 +50,7 @@ class StackOperationsTest {
     private final StackOperations stacks = new StackOperations(
             manager.access,
             new NetworkOperations(manager.access, manager.drivers),
-            new VolumeOperations(manager.access, manager.drivers, manager.reach),
+            new VolumeOperations(manager.access, manager.drivers, manager.taskAccess),
             new PlacementStrategyRegistry(),
             manager.drivers);
 

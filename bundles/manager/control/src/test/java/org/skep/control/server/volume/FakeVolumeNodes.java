@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.skep.api.SkepException;
 import org.skep.protocol.Times;
+import org.skep.protocol.session.Inbox;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.reach.VolumeAnswer;
-import org.skep.protocol.session.Inbox;
-import org.skep.protocol.session.Intake;
-import org.skep.protocol.session.ReachBroker;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeMarker;
 import org.skep.protocol.volume.VolumeQuery;
@@ -24,7 +24,7 @@ import org.skep.protocol.volume.VolumeReport;
 import org.skep.protocol.volume.VolumeTransferOutput;
 
 /** Nodes that keep the content of one volume in memory, and respond at once. */
-final class FakeVolumeNodes implements ReachBroker {
+final class FakeVolumeNodes implements NodeRequestBroker {
     /** The volume's content by node ID. */
     final Map<String, String> content = new HashMap<>();
 
@@ -46,7 +46,7 @@ final class FakeVolumeNodes implements ReachBroker {
     private String sent;
 
     @Override
-    public Intake<ToNode> ask(String node, ReachRequest request, Intake<FromNode> responses) {
+    public MessageSink<ToNode> ask(String node, ReachRequest request, MessageSink<FromNode> responses) {
         try {
             onStep.accept(node);
             List<FromNode.Builder> messages = handle(shareEngine ? "a" : node, request);

@@ -46,11 +46,11 @@ class VolumeDataTest {
         final TestStore store = manager.store;
         final ManualLoops loops = new ManualLoops();
         final FakeVolumeNodes nodes = new FakeVolumeNodes();
-        final VolumeOperations volumes = new VolumeOperations(manager.access, manager.drivers, manager.reach);
+        final VolumeOperations volumes = new VolumeOperations(manager.access, manager.drivers, manager.taskAccess);
         String acknowledged = "rows";
 
         Swarm() {
-            manager.reach.bindBroker(nodes);
+            manager.taskAccess.bindBroker(nodes);
             for (String id : List.of("a", "b")) {
                 Node.Builder node = manager.givenNode(id, "host-" + id).toBuilder();
                 node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.KNOWN);

@@ -24,28 +24,28 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.reach.VolumeAnswer;
 import org.skep.protocol.reach.VolumeDeletion;
-import org.skep.protocol.session.Intake;
-import org.skep.protocol.session.ReachBroker;
 
 /** Tests that removing a volume deletes its data on the nodes. */
 class VolumeRemovalTest {
 
     private final ManagerFixture manager = ManagerFixture.leading();
-    private final VolumeOperations volumes = new VolumeOperations(manager.access, manager.drivers, manager.reach);
+    private final VolumeOperations volumes = new VolumeOperations(manager.access, manager.drivers, manager.taskAccess);
     private final Nodes nodes = new Nodes();
 
     /** Nodes that respond immediately or are unreachable. */
-    private static final class Nodes implements ReachBroker {
+    private static final class Nodes implements NodeRequestBroker {
         private final Map<String, VolumeAnswer> answers = new HashMap<>();
         private final List<VolumeDeletion> requests = new ArrayList<>();
 
         @Override
-        public Intake<ToNode> ask(String nodeId, ReachRequest request, Intake<FromNode> to) {
+        public MessageSink<ToNode> ask(String nodeId, ReachRequest request, MessageSink<FromNode> to) {
             requests.add(request.getVolume());
             VolumeAnswer answer = answers.get(nodeId);
             if (answer == null) {
@@ -58,7 +58,7 @@ class VolumeRemovalTest {
         }
     }
 
-    private static final class Listener implements Intake<ToNode> {
+    private static final class Listener implements MessageSink<ToNode> {
         @Override
         public CompletionStage<Void> take(ToNode message) {
             return CompletableFuture.completedStage(null);
@@ -77,7 +77,7 @@ class VolumeRemovalTest {
 
     @BeforeEach
     void swarm() {
-        manager.reach.bindBroker(nodes);
+        manager.taskAccess.bindBroker(nodes);
         manager.givenNode("n1", "alpha");
         manager.givenNode("n2", "beta");
         manager.store.write(tx -> tx.create(Volume.newBuilder()

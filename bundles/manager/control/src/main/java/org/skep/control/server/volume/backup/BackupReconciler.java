@@ -21,7 +21,7 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.session.ReachBroker;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeBackupStatus;
@@ -51,7 +51,7 @@ public final class BackupReconciler implements Reconciler {
     private static final Logger LOG = LoggerFactory.getLogger(BackupReconciler.class);
 
     private final Store store;
-    private final ReachBroker broker;
+    private final NodeRequestBroker broker;
     private final Loop loop;
 
     /** The threads of the runs that this instance started, by run ID. Used only on the loop. */
@@ -62,7 +62,7 @@ public final class BackupReconciler implements Reconciler {
     private Loop.Timer timer = () -> {};
 
     @Activate
-    public BackupReconciler(@Reference Store store, @Reference Loops loops, @Reference ReachBroker broker) {
+    public BackupReconciler(@Reference Store store, @Reference Loops loops, @Reference NodeRequestBroker broker) {
         this.store = store;
         this.broker = broker;
         this.loop = loops.open("skep-volume-backups");

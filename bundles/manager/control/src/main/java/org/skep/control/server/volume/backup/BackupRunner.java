@@ -20,11 +20,11 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
-import org.skep.protocol.session.ReachBroker;
 import org.skep.protocol.value.GoDuration;
 import org.skep.protocol.volume.SnapshotDeletion;
 import org.skep.protocol.volume.SnapshotSelection;
@@ -54,7 +54,7 @@ final class BackupRunner implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRunner.class);
 
     private final Store store;
-    private final ReachBroker broker;
+    private final NodeRequestBroker broker;
     private final VolumeLease lease;
     private final String volumeId;
     private final String volumeName;
@@ -64,7 +64,7 @@ final class BackupRunner implements Runnable {
 
     BackupRunner(
             Store store,
-            ReachBroker broker,
+            NodeRequestBroker broker,
             VolumeLease lease,
             Volume volume,
             VolumeBackupRun run,

@@ -10,29 +10,29 @@ import java.util.concurrent.TimeoutException;
 import org.skep.api.SkepException;
 import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.Node;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Intake;
-import org.skep.protocol.session.ReachBroker;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 
 /** One request to a node, which may take long. Closing the call cancels the node's work. */
-final class NodeCall implements Intake<FromNode>, AutoCloseable {
+final class NodeCall implements MessageSink<FromNode>, AutoCloseable {
     private static final int MAX_ERROR_OUTPUT = 300;
 
     private final String nodeName;
     private final CompletableFuture<FromNode> result = new CompletableFuture<>();
     private volatile String errorOutput = "";
-    private Intake<ToNode> requests;
+    private MessageSink<ToNode> requests;
 
     private NodeCall(String nodeName) {
         this.nodeName = nodeName;
     }
 
-    static NodeCall start(ReachBroker broker, Node node, ReachRequest.Builder request) {
+    static NodeCall start(NodeRequestBroker broker, Node node, ReachRequest.Builder request) {
         NodeCall call = new NodeCall(NodeOperations.name(node));
         call.requests = broker.ask(node.getId(), request.build(), call);
         return call;

@@ -31,13 +31,13 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.session.Inbox;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Inbox;
-import org.skep.protocol.session.Intake;
-import org.skep.protocol.session.ReachBroker;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.CreateBackupTargetRequest;
 import org.skep.protocol.volume.SnapshotRetention;
@@ -68,12 +68,12 @@ class VolumeBackupsTest {
     private final ManualLoops loops = new ManualLoops();
     private final BackupTargetOperations targets = new BackupTargetOperations(manager.access);
     private final VolumeBackupOperations backups =
-            new VolumeBackupOperations(manager.access, manager.reach, loops.clock());
+            new VolumeBackupOperations(manager.access, manager.taskAccess, loops.clock());
     private final ScriptedNodes nodes = new ScriptedNodes();
     private BackupReconciler leader;
 
     /** Responds immediately, except to the step that hangs. */
-    private final class ScriptedNodes implements ReachBroker {
+    private final class ScriptedNodes implements NodeRequestBroker {
         final List<String> steps = new CopyOnWriteArrayList<>();
         final CompletableFuture<Void> hanging = new CompletableFuture<>();
         volatile VolumeData found = VolumeData.getDefaultInstance();
@@ -81,7 +81,7 @@ class VolumeBackupsTest {
         volatile Action hangingStep = Action.UNRECOGNIZED;
 
         @Override
-        public Intake<ToNode> ask(String nodeId, ReachRequest request, Intake<FromNode> responses) {
+        public MessageSink<ToNode> ask(String nodeId, ReachRequest request, MessageSink<FromNode> responses) {
             if (request.hasVolumeQuery()) {
                 responses.take(FromNode.newBuilder()
                         .setVolumeReport(VolumeReport.newBuilder().putVolumes("data", found))
@@ -406,7 +406,7 @@ class VolumeBackupsTest {
     @Test
     void limitsConcurrentListings() {
         // Each listing starts the next before it returns.
-        manager.reach.bindBroker((node, request, responses) -> {
+        manager.taskAccess.bindBroker((node, request, responses) -> {
             nodes.steps.add("started");
             backups.snapshots("data", selection("n1").build());
             return new Inbox<>();
@@ -417,7 +417,7 @@ class VolumeBackupsTest {
                 "4 other listings",
                 () -> backups.snapshots("data", selection("n1").build()));
         assertThat(nodes.steps).hasSize(4);
-        manager.reach.bindBroker(nodes);
+        manager.taskAccess.bindBroker(nodes);
         assertThat(backups.snapshots("data", selection("n1").build())).hasSize(1);
     }
 

@@ -26,12 +26,12 @@ import org.skep.store.Store;
 import org.skep.store.Transaction;
 
 /** Records certificate signing requests (CSRs) in node objects, where {@code CsrSigner} picks them up. */
-final class CsrIntake {
+final class CsrRecorder {
 
     private final Store store;
     private final JoinRateLimiter rateLimiter;
 
-    CsrIntake(Store store, JoinRateLimiter rateLimiter) {
+    CsrRecorder(Store store, JoinRateLimiter rateLimiter) {
         this.store = store;
         this.rateLimiter = rateLimiter;
     }

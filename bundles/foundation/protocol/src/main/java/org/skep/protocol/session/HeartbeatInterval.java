@@ -6,11 +6,11 @@ import java.time.Duration;
  * Computes the heartbeat interval of Skep nodes. Nodes send heartbeats more often than the manager requires, so that
  * the manager can quickly distinguish a dead host from a slow host.
  */
-public final class Pulse {
+public final class HeartbeatInterval {
 
     private static final int BEATS_PER_PERIOD = 5;
 
-    private Pulse() {}
+    private HeartbeatInterval() {}
 
     /**
      * Returns the interval at which a node sends heartbeats.

@@ -1,4 +1,4 @@
-package org.skep.control.standing;
+package org.skep.control.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

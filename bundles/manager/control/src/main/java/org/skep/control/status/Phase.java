@@ -1,4 +1,4 @@
-package org.skep.control.standing;
+package org.skep.control.status;
 
 /** The convergence state of a service or a slot. */
 public enum Phase {

@@ -1,4 +1,4 @@
-package org.skep.control.standing;
+package org.skep.control.status;
 
 import org.skep.protocol.Service;
 import org.skep.protocol.UpdateStatus.UpdateState;

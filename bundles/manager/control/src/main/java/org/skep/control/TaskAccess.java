@@ -2,16 +2,16 @@ package org.skep.control;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.skep.protocol.revision.Requester;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.ProcessList;
 import org.skep.protocol.reach.Usage;
-import org.skep.protocol.revision.Requester;
 
 /** Task access: exec, resource usage and process lists for running tasks on any node. */
-public interface Reach {
+public interface TaskAccess {
 
     /** The error code for a command that does not exist in the task. */
     String COMMAND_NOT_FOUND = "COMMAND_NOT_FOUND";

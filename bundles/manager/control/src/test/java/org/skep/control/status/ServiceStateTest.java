@@ -1,4 +1,4 @@
-package org.skep.control.standing;
+package org.skep.control.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,7 +29,7 @@ import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.Version;
 import org.skep.protocol.placement.ConstraintRejection;
 
-class StandingTest {
+class ServiceStateTest {
 
     private static final Instant NOW = Instant.parse("2026-11-20T12:00:00Z");
 
@@ -40,7 +40,7 @@ class StandingTest {
             .setStatus(NodeStatus.newBuilder().setState(NodeStatus.State.READY));
     private long created;
 
-    StandingTest() {
+    ServiceStateTest() {
         web.setMeta(Meta.newBuilder().setUpdatedAt(Times.timestamp(NOW.minusSeconds(600))));
         web.getSpecBuilder()
                 .setAnnotations(Annotations.newBuilder().setName("web"))
@@ -68,8 +68,8 @@ class StandingTest {
         return task;
     }
 
-    private Standing after(long seconds, Task.Builder... tasks) {
-        return Standing.of(
+    private ServiceState after(long seconds, Task.Builder... tasks) {
+        return ServiceState.of(
                 web.build(),
                 List.of(tasks).stream().map(Task.Builder::build).toList(),
                 id -> Optional.of(node.build()).filter(known -> known.getId().equals(id)),
@@ -80,14 +80,14 @@ class StandingTest {
     void convergesWhenEverySlotHasRunningTask() {
         web.getSpecBuilder().getReplicatedBuilder().setReplicas(2);
         Task.Builder one = task(1, TaskState.RUNNING);
-        Standing underWay = after(0, one, task(2, TaskState.STARTING));
+        ServiceState underWay = after(0, one, task(2, TaskState.STARTING));
         assertThat(underWay.phase()).isEqualTo(Phase.UNDER_WAY);
         assertThat(underWay.reason()).isEqualTo("1 of 2 tasks are running; web.2: starting on node alpha");
 
-        Standing converged = after(0, one, task(2, TaskState.RUNNING));
+        ServiceState converged = after(0, one, task(2, TaskState.RUNNING));
         assertThat(converged.phase()).isEqualTo(Phase.CONVERGED);
         assertThat(converged.reason()).isEmpty();
-        assertThat(converged.places()).extracting(Place::name).containsExactly("web.1", "web.2");
+        assertThat(converged.slots()).extracting(SlotStatus::name).containsExactly("web.1", "web.2");
     }
 
     private Task.Builder preStartTask(TaskState state) {
@@ -98,7 +98,7 @@ class StandingTest {
 
     @Test
     void runningPreStartStepIsNoReplica() {
-        Standing status = after(600, preStartTask(TaskState.RUNNING));
+        ServiceState status = after(600, preStartTask(TaskState.RUNNING));
 
         assertThat(status.phase()).isEqualTo(Phase.UNDER_WAY);
         assertThat(status.running()).isZero();
@@ -336,9 +336,9 @@ class StandingTest {
         assertThat(after(0).phase()).isEqualTo(Phase.STUCK);
         assertThat(after(0).reason()).isEqualTo("no node may run a task of this service");
 
-        Standing converged = after(0, task(0, TaskState.RUNNING));
+        ServiceState converged = after(0, task(0, TaskState.RUNNING));
         assertThat(converged.phase()).isEqualTo(Phase.CONVERGED);
-        assertThat(converged.places()).extracting(Place::name).containsExactly("web.alpha");
+        assertThat(converged.slots()).extracting(SlotStatus::name).containsExactly("web.alpha");
 
         node.getSpecBuilder().setAvailability(Availability.DRAIN);
         assertThat(after(60, task(0, TaskState.FAILED)).total()).isZero();
@@ -371,9 +371,9 @@ class StandingTest {
         assertThat(after(60).complete()).isTrue();
 
         web.setJobStatus(jobStatus(1).addRuns(run(1, JobRun.State.FAILED)));
-        Standing failed = after(60, task(0, TaskState.FAILED).setJobIteration(iteration(1)));
+        ServiceState failed = after(60, task(0, TaskState.FAILED).setJobIteration(iteration(1)));
         assertThat(failed.phase()).isEqualTo(Phase.CONVERGED);
-        assertThat(failed.places()).hasSize(1);
+        assertThat(failed.slots()).hasSize(1);
     }
 
     @Test
@@ -384,7 +384,7 @@ class StandingTest {
 
         Task.Builder older = task(0, TaskState.RUNNING).setJobIteration(iteration(1));
         Task.Builder newer = task(0, TaskState.COMPLETE).setJobIteration(iteration(2));
-        Standing status = after(0, older, newer);
+        ServiceState status = after(0, older, newer);
         assertThat(status.phase()).isEqualTo(Phase.UNDER_WAY);
         assertThat(status.running()).isEqualTo(1);
 

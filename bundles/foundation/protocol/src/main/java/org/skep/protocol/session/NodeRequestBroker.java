@@ -5,7 +5,7 @@ import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
 
 /** Node request broker: sends requests such as exec and stats to nodes. An OSGi service on the leader. */
-public interface ReachBroker {
+public interface NodeRequestBroker {
 
     /**
      * Sends a request to a node and returns immediately. If the node is unreachable or does not respond,
@@ -16,5 +16,5 @@ public interface ReachBroker {
      * @return the sink for further messages to the node; ending or failing this sink cancels the request and stops the
      *     responses
      */
-    Intake<ToNode> ask(String nodeId, ReachRequest request, Intake<FromNode> responses);
+    MessageSink<ToNode> ask(String nodeId, ReachRequest request, MessageSink<FromNode> responses);
 }

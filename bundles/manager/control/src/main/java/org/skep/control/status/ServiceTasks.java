@@ -1,4 +1,4 @@
-package org.skep.control.standing;
+package org.skep.control.status;
 
 import java.util.Collection;
 import java.util.HashSet;
@@ -47,8 +47,8 @@ public final class ServiceTasks {
     }
 
     private static TaskCounts countService(Service service, Collection<Task> tasks, Set<String> downNodes) {
-        boolean job = Standing.isJob(service);
-        boolean global = Standing.isGlobal(service);
+        boolean job = ServiceState.isJob(service);
+        boolean global = ServiceState.isGlobal(service);
         boolean runsMayOverlap = OnDemandJobs.isOnDemand(service.getSpec());
         long running = 0;
         Set<String> completedSlots = new HashSet<>();

@@ -1,4 +1,4 @@
-package org.skep.control.standing;
+package org.skep.control.status;
 
 import java.util.List;
 import org.skep.protocol.Task;
@@ -13,9 +13,9 @@ import org.skep.protocol.TaskState;
  * @param counts whether the task matches the current specification and its node is available
  * @param reasons explanations of the task's placement and state, the most important first
  */
-public record Place(String id, String name, Task task, boolean counts, Phase phase, List<String> reasons) {
+public record SlotStatus(String id, String name, Task task, boolean counts, Phase phase, List<String> reasons) {
 
-    public Place {
+    public SlotStatus {
         reasons = List.copyOf(reasons);
     }
 

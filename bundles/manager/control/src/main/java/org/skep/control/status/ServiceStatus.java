@@ -1,4 +1,4 @@
-package org.skep.control.standing;
+package org.skep.control.status;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -7,7 +7,7 @@ import org.skep.protocol.Task;
 /**
  * The progress of one service toward its {@link Goal}.
  *
- * @param standing the latest snapshot of the service's slots and tasks
+ * @param serviceState the latest snapshot of the service's slots and tasks
  * @param reason why the goal is not reached
  * @param failedTask the task whose log may explain a failure
  * @param monitor the monitoring period: how long tasks must run to count as stable
@@ -15,7 +15,7 @@ import org.skep.protocol.Task;
  * @param restarted whether a task ended during the monitoring period
  */
 public record ServiceStatus(
-        Standing standing,
+        ServiceState serviceState,
         State state,
         String reason,
         Optional<Task> failedTask,
@@ -35,6 +35,6 @@ public record ServiceStatus(
     }
 
     public String name() {
-        return standing.name();
+        return serviceState.name();
     }
 }

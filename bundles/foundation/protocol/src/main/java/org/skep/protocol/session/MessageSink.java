@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
  * before it sends the next. The last call is {@link #end} or {@link #fail}, which may come at any time. No method
  * blocks.
  */
-public interface Intake<T> {
+public interface MessageSink<T> {
 
     /**
      * Sends a message to this sink.

@@ -1,4 +1,4 @@
-package org.skep.control.standing;
+package org.skep.control.status;
 
 import java.time.Instant;
 import java.util.Collection;
@@ -23,7 +23,7 @@ import org.skep.protocol.UpdateStatus;
  * Service status: how far a service has converged to its specification. The status depends only on the stored state and
  * the time, so all clients get the same result.
  *
- * @param places the pre-start step that is in progress, then the slots in order, including slots that await removal or
+ * @param slots the pre-start step that is in progress, then the slots in order, including slots that await removal or
  *     an update
  * @param running the number of slots with a running task
  * @param done the number of converged slots: running, or completed if the tasks run once; for a job, only completed
@@ -32,9 +32,9 @@ import org.skep.protocol.UpdateStatus;
  * @param lastFailure the task that paused or rolled back the update; otherwise the newest task that failed or is
  *     unhealthy
  */
-public record Standing(
+public record ServiceState(
         Service service,
-        List<Place> places,
+        List<SlotStatus> slots,
         long running,
         long done,
         long total,
@@ -44,36 +44,36 @@ public record Standing(
 
     private static final int MAX_SLOTS_SHOWN = 3;
 
-    public Standing {
-        places = List.copyOf(places);
+    public ServiceState {
+        slots = List.copyOf(slots);
     }
 
     /**
      * @param tasks all tasks of the service; with the tasks of pre-start steps, the status also explains those tasks
      * @param nodes finds a node by its ID
      */
-    public static Standing of(
+    public static ServiceState of(
             Service service, Collection<Task> tasks, Function<String, Optional<Node>> nodes, Instant now) {
         SlotEvaluator evaluator = new SlotEvaluator(service, nodes, now);
-        List<Place> places = evaluator.evaluate(tasks);
+        List<SlotStatus> slots = evaluator.evaluate(tasks);
         if (isIdle(service)) {
             // The slots still show the last run, but the job requires no tasks now.
             boolean held = UpdateHolds.isHeld(service);
             Phase idlePhase = held ? Phase.UNDER_WAY : Phase.CONVERGED;
             String idleReason = held ? UpdateHolds.describe(service) : "";
-            return new Standing(service, places, 0, 0, 0, idlePhase, idleReason, Optional.empty());
+            return new ServiceState(service, slots, 0, 0, 0, idlePhase, idleReason, Optional.empty());
         }
-        long running = count(places, Place::runs);
-        long done = count(places, place -> place.phase() == Phase.CONVERGED);
-        long total = total(service.getSpec(), places);
+        long running = count(slots, SlotStatus::runs);
+        long done = count(slots, place -> place.phase() == Phase.CONVERGED);
+        long total = total(service.getSpec(), slots);
         // The phase, reason and last failure are computed by instance methods, so first create an instance without
         // them.
-        Standing countsOnly =
-                new Standing(service, places, running, done, total, Phase.CONVERGED, "", Optional.empty());
+        ServiceState countsOnly =
+                new ServiceState(service, slots, running, done, total, Phase.CONVERGED, "", Optional.empty());
         Phase phase = countsOnly.phase(now);
-        return new Standing(
+        return new ServiceState(
                 service,
-                places,
+                slots,
                 running,
                 done,
                 total,
@@ -91,15 +91,15 @@ public record Standing(
                 : Optional.empty();
     }
 
-    private static long count(List<Place> places, Predicate<Place> filter) {
-        return places.stream().filter(Place::counts).filter(filter).count();
+    private static long count(List<SlotStatus> slots, Predicate<SlotStatus> filter) {
+        return slots.stream().filter(SlotStatus::counts).filter(filter).count();
     }
 
-    private static long total(ServiceSpec spec, List<Place> places) {
+    private static long total(ServiceSpec spec, List<SlotStatus> slots) {
         return switch (spec.getModeCase()) {
             case REPLICATED -> spec.getReplicated().getReplicas();
             case REPLICATED_JOB -> spec.getReplicatedJob().getTotalCompletions();
-            default -> count(places, place -> true);
+            default -> count(slots, place -> true);
         };
     }
 
@@ -150,7 +150,7 @@ public record Standing(
 
     /** Like {@link #complete}, but also accepts containers that keep running although they are unhealthy. */
     public boolean started() {
-        long unhealthy = job() ? 0 : count(places, place -> TaskStatuses.isUnhealthy(place.task()));
+        long unhealthy = job() ? 0 : count(slots, place -> TaskStatuses.isUnhealthy(place.task()));
         return complete() || unhealthy > 0 && done + unhealthy == total && !UpdateHolds.waitsForSteps(service);
     }
 
@@ -197,7 +197,7 @@ public record Standing(
         if (updating() && service.getUpdateStatus().getHeldBack()) {
             return service.getUpdateStatus().getMessage().replaceFirst("^update ", "");
         }
-        return places.stream()
+        return slots.stream()
                 .filter(place -> place.counts() || PreStartSteps.isStep(place.task()))
                 .filter(place -> TaskStatuses.waitsForDependency(place.task()))
                 .map(place -> place.task().getStatus().getErr())
@@ -218,7 +218,7 @@ public record Standing(
                 && total == 0
                 && !UpdateHolds.waitsForSteps(service)
                 && !now.isBefore(Times.instant(service.getMeta().getUpdatedAt()).plus(SlotEvaluator.PENDING_TIMEOUT));
-        return noEligibleNode || places.stream().anyMatch(place -> place.phase() == Phase.STUCK)
+        return noEligibleNode || slots.stream().anyMatch(place -> place.phase() == Phase.STUCK)
                 ? Phase.STUCK
                 : Phase.UNDER_WAY;
     }
@@ -251,20 +251,20 @@ public record Standing(
 
     private String describeMissingTasks() {
         if (PreStartSteps.isBlocking(service)) {
-            Stream<String> steps = places.stream()
+            Stream<String> steps = slots.stream()
                     .filter(place -> PreStartSteps.isStep(place.task()))
-                    .map(Place::toString);
+                    .map(SlotStatus::toString);
             String summary = PreStartSteps.describe(service) + " has not completed";
             return Stream.concat(Stream.of(summary), steps).collect(Collectors.joining("; "));
         }
         if (global() && total == 0) {
             return "no node may run a task of this service";
         }
-        Stream<String> slotDescriptions = places.stream()
+        Stream<String> slotDescriptions = slots.stream()
                 .filter(place -> place.phase() == Phase.STUCK || place.counts() && place.phase() != Phase.CONVERGED)
-                .sorted(Comparator.comparing(Place::phase).reversed())
+                .sorted(Comparator.comparing(SlotStatus::phase).reversed())
                 .limit(MAX_SLOTS_SHOWN)
-                .map(Place::toString);
+                .map(SlotStatus::toString);
         String count = done + " of " + total + (job() ? " tasks have completed" : " tasks are running");
         return Stream.concat(Stream.of(count), slotDescriptions).collect(Collectors.joining("; "));
     }

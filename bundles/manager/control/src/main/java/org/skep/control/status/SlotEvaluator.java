@@ -1,4 +1,4 @@
-package org.skep.control.standing;
+package org.skep.control.status;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +26,7 @@ import org.skep.protocol.Times;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.placement.Outdated;
 
-/** Groups the tasks of a service by slot and determines the status ({@link Place}) of each slot. */
+/** Groups the tasks of a service by slot and determines the status ({@link SlotStatus}) of each slot. */
 final class SlotEvaluator {
 
     /** How long the orchestrator may take to react to the end of a task. */
@@ -76,31 +76,32 @@ final class SlotEvaluator {
                 OnDemandJobs.newestActiveRun(service).map(JobRun::getNumber).orElse(newest);
     }
 
-    List<Place> evaluate(Collection<Task> tasks) {
+    List<SlotStatus> evaluate(Collection<Task> tasks) {
         Map<String, List<Task>> tasksBySlot = tasks.stream()
                 .filter(task -> !PreStartSteps.isStep(task))
-                .filter(task -> !Standing.isJob(service) || isOfCurrentIteration(task))
+                .filter(task -> !ServiceState.isJob(service) || isOfCurrentIteration(task))
                 .sorted(OLDEST_FIRST.reversed())
                 .collect(Collectors.groupingBy(this::slotId));
-        Stream<Place> slots = tasksBySlot.entrySet().stream()
+        Stream<SlotStatus> slots = tasksBySlot.entrySet().stream()
                 .map(slot -> evaluateSlot(slot.getKey(), slot.getValue()))
-                .sorted(Comparator.<Place>comparingLong(slot -> slot.task().getSlot())
-                        .thenComparing(Place::name));
-        Stream<Place> steps = tasks.stream()
+                .sorted(Comparator.<SlotStatus>comparingLong(slot -> slot.task().getSlot())
+                        .thenComparing(SlotStatus::name));
+        Stream<SlotStatus> steps = tasks.stream()
                 .filter(task -> PreStartSteps.isStep(task) && isDesired(task) && TaskStatuses.isLive(task))
                 .map(this::evaluatePreStartStep);
         return Stream.concat(steps, slots).toList();
     }
 
     /** A step never counts as a replica, but a step that cannot start makes the service stuck. */
-    private Place evaluatePreStartStep(Task task) {
+    private SlotStatus evaluatePreStartStep(Task task) {
         List<Task> tasks = List.of(task);
         Phase phase = phase(task, tasks) == Phase.STUCK ? Phase.STUCK : Phase.UNDER_WAY;
-        return new Place(TaskNames.place(task), TaskNames.of(task), task, false, phase, explainer.explain(task, tasks));
+        return new SlotStatus(
+                TaskNames.place(task), TaskNames.of(task), task, false, phase, explainer.explain(task, tasks));
     }
 
     private String slotId(Task task) {
-        return Standing.isGlobal(service) ? task.getNodeId() : String.valueOf(task.getSlot());
+        return ServiceState.isGlobal(service) ? task.getNodeId() : String.valueOf(task.getSlot());
     }
 
     /** Each update starts a new iteration of a job. */
@@ -108,15 +109,15 @@ final class SlotEvaluator {
         return task.getJobIteration().getIndex() == iteration;
     }
 
-    private Place evaluateSlot(String id, List<Task> newestFirst) {
+    private SlotStatus evaluateSlot(String id, List<Task> newestFirst) {
         List<Task> currentTasks = newestFirst.stream().filter(this::isCurrent).toList();
         // The sort is stable, so the newest task wins a tie.
         Task task = currentTasks.stream()
                 .sorted(Comparator.comparing(SlotEvaluator::preferenceOrder))
                 .findFirst()
                 .orElse(newestFirst.get(0));
-        String suffix = Standing.isGlobal(service) ? explainer.hostname(id) : id;
-        return new Place(
+        String suffix = ServiceState.isGlobal(service) ? explainer.hostname(id) : id;
+        return new SlotStatus(
                 id,
                 service.getSpec().getAnnotations().getName() + "." + suffix,
                 task,
@@ -149,8 +150,8 @@ final class SlotEvaluator {
                 .filter(task -> hasExited(task) && !isCompleted(task)
                         || TaskStatuses.isUnhealthy(task)
                         || task.getPreStartTimedOut())
-                .filter(task ->
-                        includeOutdated || isCurrent(task) && (!Standing.isJob(service) || isOfCurrentIteration(task)))
+                .filter(task -> includeOutdated
+                        || isCurrent(task) && (!ServiceState.isJob(service) || isOfCurrentIteration(task)))
                 .max(OLDEST_FIRST);
     }
 
@@ -158,7 +159,7 @@ final class SlotEvaluator {
     private boolean isCompleted(Task task) {
         TaskStatus status = task.getStatus();
         return status.getState() == TaskState.COMPLETE
-                && (Standing.isJob(service) || TaskStatuses.runsOnce(task.getSpec()) && !status.getDisrupted());
+                && (ServiceState.isJob(service) || TaskStatuses.runsOnce(task.getSpec()) && !status.getDisrupted());
     }
 
     /** Orders running tasks first, then starting tasks, then tasks that have exited. */
@@ -170,7 +171,7 @@ final class SlotEvaluator {
     private boolean isCurrent(Task task) {
         boolean present = task.getDesiredState() != TaskState.REMOVE && (isDesired(task) || hasExited(task));
         return present
-                && (Standing.isJob(service) || !Outdated.test(task, service, nodes))
+                && (ServiceState.isJob(service) || !Outdated.test(task, service, nodes))
                 && (isCompleted(task) || isNodeAvailable(task));
     }
 
@@ -204,7 +205,7 @@ final class SlotEvaluator {
 
     private Phase phase(Task task, List<Task> slotTasks) {
         TaskStatus status = task.getStatus();
-        if (isCompleted(task) || !Standing.isJob(service) && status.getState() == TaskState.RUNNING) {
+        if (isCompleted(task) || !ServiceState.isJob(service) && status.getState() == TaskState.RUNNING) {
             return Phase.CONVERGED;
         }
         if (TaskStatuses.waitsForDependency(task)) {
@@ -244,7 +245,7 @@ final class SlotEvaluator {
     }
 
     private boolean isCrashLooping(Task task, List<Task> slotTasks) {
-        long limit = Standing.isJob(service)
+        long limit = ServiceState.isJob(service)
                 ? Math.max(
                         CRASH_LOOP_THRESHOLD,
                         Math.min(task.getSpec().getRestart().getMaxAttempts() + 1, MAX_JOB_ATTEMPTS))
@@ -277,7 +278,7 @@ final class SlotEvaluator {
     /** Whether the task exited soon after its start. For a job, every exit counts, however long the task ran. */
     private boolean exitedEarly(Task task) {
         TaskStatus status = task.getStatus();
-        boolean soon = Standing.isJob(service)
+        boolean soon = ServiceState.isJob(service)
                 || !status.hasRunningSince()
                 || stateSince(task)
                         .isBefore(Times.instant(status.getRunningSince()).plus(MIN_STABLE_RUNTIME));

@@ -1,4 +1,4 @@
-package org.skep.control.standing;
+package org.skep.control.status;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.control.standing.DeploymentStatus.Result;
-import org.skep.control.standing.ServiceStatus.State;
+import org.skep.control.status.DeploymentStatus.Result;
+import org.skep.control.status.ServiceStatus.State;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceDependency.Condition;
 
@@ -50,14 +50,14 @@ public final class DeploymentTracker {
     }
 
     /** Records a snapshot of a service's status. Only the goal of the first call for each service is used. */
-    public void observe(Goal goal, Standing snapshot, Instant now) {
+    public void observe(Goal goal, ServiceState snapshot, Instant now) {
         ServiceTracker tracker = trackers.get(snapshot.name());
         if (tracker == null) {
             trackers.put(snapshot.name(), new ServiceTracker(goal, snapshot, now));
             return;
         }
         boolean firstTimeUp = snapshot.complete() && servicesSeenUp.add(snapshot.name());
-        if (firstTimeUp && !tracker.standing().complete()) {
+        if (firstTimeUp && !tracker.serviceState().complete()) {
             // Give the other services another attempt, because services without depends_on often crash until the
             // services that they use are up.
             trackers.values().stream().filter(other -> other != tracker).forEach(ServiceTracker::allowAnotherAttempt);
@@ -73,8 +73,8 @@ public final class DeploymentTracker {
     /** The names of services that must also be observed, as {@link Goal#DEPENDENCY}, because a service waits for them. */
     public Set<String> missingDependencies() {
         return trackers.values().stream()
-                .map(ServiceTracker::standing)
-                .filter(Standing::waiting)
+                .map(ServiceTracker::serviceState)
+                .filter(ServiceState::waiting)
                 .flatMap(DeploymentTracker::dependencies)
                 .map(ServiceDependency::getService)
                 .filter(name -> !trackers.containsKey(name))
@@ -105,7 +105,7 @@ public final class DeploymentTracker {
         Set<String> names = involved.stream().map(ServiceStatus::name).collect(Collectors.toSet());
         Map<Boolean, List<ServiceStatus>> byWaiting = involved.stream()
                 .collect(Collectors.partitioningBy(service -> service.state() == State.WAITING
-                        && dependencies(service.standing()).anyMatch(other -> names.contains(other.getService()))));
+                        && dependencies(service.serviceState()).anyMatch(other -> names.contains(other.getService()))));
         return new DeploymentStatus(
                 failed ? Result.FAILED : Result.TIMED_OUT, services, byWaiting.get(false), byWaiting.get(true));
     }
@@ -121,7 +121,7 @@ public final class DeploymentTracker {
     private static void addWithDependencies(
             ServiceStatus service, Map<String, ServiceStatus> all, Map<String, ServiceStatus> involved) {
         if (involved.putIfAbsent(service.name(), service) == null && service.state() == State.WAITING) {
-            dependencies(service.standing())
+            dependencies(service.serviceState())
                     .map(dependency -> all.get(dependency.getService()))
                     .filter(other -> other != null && other.state() != State.SUCCEEDED)
                     .forEach(other -> addWithDependencies(other, all, involved));
@@ -145,7 +145,7 @@ public final class DeploymentTracker {
     }
 
     private ServiceTracker.Requirements requirements(ServiceTracker tracker) {
-        Standing snapshot = tracker.standing();
+        ServiceState snapshot = tracker.serviceState();
         boolean runsOnce = TaskStatuses.runsOnce(snapshot.service().getSpec().getTask());
         // A command that only observes and has a deadline keeps waiting for tasks that fit on no node.
         boolean observesOnly = tracker.goal() == Goal.CONVERGED || tracker.goal() == Goal.UPDATED;
@@ -159,14 +159,14 @@ public final class DeploymentTracker {
     }
 
     /** Returns the tracked services that depend on the given service with this condition. */
-    private Stream<Standing> dependents(Standing snapshot, Condition condition) {
-        return trackers.values().stream().map(ServiceTracker::standing).filter(other -> dependencies(other)
+    private Stream<ServiceState> dependents(ServiceState snapshot, Condition condition) {
+        return trackers.values().stream().map(ServiceTracker::serviceState).filter(other -> dependencies(other)
                 .anyMatch(dependency -> dependency.getCondition() == condition
                         && dependency.getService().equals(snapshot.name())));
     }
 
     /** Includes the indirect dependencies whose pre-start steps hold the service back. */
-    private static Stream<ServiceDependency> dependencies(Standing snapshot) {
+    private static Stream<ServiceDependency> dependencies(ServiceState snapshot) {
         Stream<ServiceDependency> withSteps = snapshot.service().getHeldByList().stream()
                 .map(steps -> ServiceDependency.newBuilder()
                         .setService(steps.getService())

@@ -1,4 +1,4 @@
-package org.skep.control.standing;
+package org.skep.control.status;
 
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -104,7 +104,7 @@ final class TaskExplainer {
     private Optional<String> describeRestart(Task task) {
         boolean complete = task.getStatus().getState() == TaskState.COMPLETE;
         RestartPolicy policy = task.getSpec().getRestart();
-        if (Standing.isJob(service) && complete) {
+        if (ServiceState.isJob(service) && complete) {
             return Optional.empty();
         }
         if (task.getDesiredState().getNumber() <= TaskState.COMPLETE_VALUE) {

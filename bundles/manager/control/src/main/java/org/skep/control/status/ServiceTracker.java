@@ -1,4 +1,4 @@
-package org.skep.control.standing;
+package org.skep.control.status;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.control.standing.ServiceStatus.State;
+import org.skep.control.status.ServiceStatus.State;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -15,8 +15,8 @@ import org.skep.protocol.Times;
 import org.skep.protocol.UpdateStatus.UpdateState;
 
 /**
- * Evaluates one service against its goal. Tracks the facts that a single status snapshot ({@link Standing}) cannot
- * show: whether the tasks keep running, and whether an update was rolled back. A {@link Place} is the status of one
+ * Evaluates one service against its goal. Tracks the facts that a single status snapshot ({@link ServiceState}) cannot
+ * show: whether the tasks keep running, and whether an update was rolled back. A {@link SlotStatus} is the status of one
  * slot.
  */
 final class ServiceTracker {
@@ -41,7 +41,7 @@ final class ServiceTracker {
     private record Rollback(String reason, Optional<Task> failedTask) {}
 
     private final Goal goal;
-    private Standing standing;
+    private ServiceState serviceState;
     private boolean sawUpdate;
     private Optional<Rollback> rollback = Optional.empty();
     private Optional<Instant> runningSince = Optional.empty();
@@ -50,9 +50,9 @@ final class ServiceTracker {
     /** The ID of a failed task that does not decide the result, because its replacement may succeed. */
     private Optional<String> toleratedFailure = Optional.empty();
 
-    ServiceTracker(Goal goal, Standing first, Instant now) {
+    ServiceTracker(Goal goal, ServiceState first, Instant now) {
         this.goal = goal;
-        this.standing = first;
+        this.serviceState = first;
         observe(first, now);
         if (tasks(first).anyMatch(task -> task.getStatus().getState() == TaskState.STARTING)) {
             allowAnotherAttempt();
@@ -63,19 +63,19 @@ final class ServiceTracker {
         return goal;
     }
 
-    Standing standing() {
-        return standing;
+    ServiceState serviceState() {
+        return serviceState;
     }
 
-    void observe(Standing next, Instant now) {
-        if (runningSince.isPresent() && !(next.complete() && taskIds(next).equals(taskIds(standing)))) {
+    void observe(ServiceState next, Instant now) {
+        if (runningSince.isPresent() && !(next.complete() && taskIds(next).equals(taskIds(serviceState)))) {
             runningSince = Optional.empty();
-            failedVerifications += lastFailedTaskId(next).equals(lastFailedTaskId(standing)) ? 0 : 1;
+            failedVerifications += lastFailedTaskId(next).equals(lastFailedTaskId(serviceState)) ? 0 : 1;
         }
         if (runningSince.isEmpty() && next.complete()) {
             runningSince = Optional.of(now);
         }
-        standing = next;
+        serviceState = next;
         sawUpdate |= next.updating();
         if (rollback.isEmpty() && next.rolledBackAutomatically() && failsOnRollback()) {
             rollback = Optional.of(new Rollback(rollbackReason(), next.lastFailure()));
@@ -91,10 +91,11 @@ final class ServiceTracker {
      * progress, so afterwards the last failed task is used.
      */
     private String rollbackReason() {
-        return standing.update() == UpdateState.ROLLBACK_STARTED
-                ? standing.service().getUpdateStatus().getMessage()
+        return serviceState.update() == UpdateState.ROLLBACK_STARTED
+                ? serviceState.service().getUpdateStatus().getMessage()
                 : "update rolled back"
-                        + standing.lastFailure()
+                        + serviceState
+                                .lastFailure()
                                 .filter(task -> !error(task).isEmpty())
                                 .map(task -> " due to failure of " + describe(task) + ": " + error(task))
                                 .orElse("");
@@ -114,7 +115,8 @@ final class ServiceTracker {
      * result.
      */
     void allowAnotherAttempt() {
-        toleratedFailure = standing.lastFailure()
+        toleratedFailure = serviceState
+                .lastFailure()
                 .filter(task -> task.getStatus().getState() == TaskState.FAILED)
                 .filter(task -> TaskStatuses.exitCode(task).isPresent())
                 .map(Task::getId);
@@ -123,65 +125,67 @@ final class ServiceTracker {
     ServiceStatus status(Requirements required, Instant now) {
         Duration left = monitorLeft(now);
         return new ServiceStatus(
-                standing,
+                serviceState,
                 state(required, left),
                 reason(required),
-                rollback.isPresent() ? rollback.get().failedTask() : standing.lastFailure(),
+                rollback.isPresent() ? rollback.get().failedTask() : serviceState.lastFailure(),
                 monitor(),
                 left,
                 failedVerifications > 0);
     }
 
     private State state(Requirements required, Duration monitorLeft) {
-        if (standing.held()) {
+        if (serviceState.held()) {
             return State.WAITING;
         }
-        if (standing.onDemand()) {
+        if (serviceState.onDemand()) {
             // The command did not start the job's runs, so their results do not count.
             return State.SUCCEEDED;
         }
         if (rollback.isPresent()) {
-            boolean rollingBack = standing.updating() && standing.phase() != Phase.STUCK && !standing.waiting();
+            boolean rollingBack =
+                    serviceState.updating() && serviceState.phase() != Phase.STUCK && !serviceState.waiting();
             return rollingBack ? State.IN_PROGRESS : State.FAILED;
         }
-        boolean up = required.healthy() ? standing.complete() : standing.started();
+        boolean up = required.healthy() ? serviceState.complete() : serviceState.started();
         boolean reached =
                 switch (goal) {
                     case TASK_STARTING -> hasTaskAtOrPast(TaskState.STARTING);
                     case TASK_STARTED -> hasTaskAtOrPast(TaskState.RUNNING);
-                    case UPDATED -> !standing.updating() && !standing.paused();
-                    case CONVERGED -> up && !standing.updating() && !standing.paused();
-                    case CHANGED, ROLLED_BACK -> up && !standing.paused();
+                    case UPDATED -> !serviceState.updating() && !serviceState.paused();
+                    case CONVERGED -> up && !serviceState.updating() && !serviceState.paused();
+                    case CHANGED, ROLLED_BACK -> up && !serviceState.paused();
                     case RUNNING, DEPENDENCY -> up;
                 };
-        if (reached && (!required.completed() || standing.finished())) {
+        if (reached && (!required.completed() || serviceState.finished())) {
             return monitorLeft.isZero() ? State.SUCCEEDED : State.VERIFYING;
         }
         if (!reached && hasFailed(required)) {
             return State.FAILED;
         }
-        return standing.waiting() ? State.WAITING : State.IN_PROGRESS;
+        return serviceState.waiting() ? State.WAITING : State.IN_PROGRESS;
     }
 
     private boolean hasTaskAtOrPast(TaskState minimumState) {
-        return tasks(standing).anyMatch(task -> task.getStatus().getState().getNumber() >= minimumState.getNumber());
+        return tasks(serviceState)
+                .anyMatch(task -> task.getStatus().getState().getNumber() >= minimumState.getNumber());
     }
 
     private boolean hasFailed(Requirements required) {
-        if (goal == Goal.DEPENDENCY && places(Phase.UNDER_WAY).findAny().isPresent()) {
+        if (goal == Goal.DEPENDENCY && slots(Phase.UNDER_WAY).findAny().isPresent()) {
             // Keep waiting while any slot makes progress, because one running task meets most dependency conditions.
             return false;
         }
-        if (standing.paused() || failedVerifications >= MAX_FAILED_VERIFICATIONS) {
+        if (serviceState.paused() || failedVerifications >= MAX_FAILED_VERIFICATIONS) {
             return true;
         }
-        if (standing.phase() != Phase.STUCK) {
+        if (serviceState.phase() != Phase.STUCK) {
             return false;
         }
-        if (standing.total() == 0) {
+        if (serviceState.total() == 0) {
             return !required.waitForNode();
         }
-        return places(Phase.STUCK).anyMatch(place -> !mayRecover(place.task(), required));
+        return slots(Phase.STUCK).anyMatch(place -> !mayRecover(place.task(), required));
     }
 
     /** Whether the task of a stuck slot is acceptable, or the slot may still recover within this command. */
@@ -194,19 +198,19 @@ final class ServiceTracker {
             return required.waitForNode();
         }
         return toleratedFailure.isPresent()
-                && toleratedFailure.equals(lastFailedTaskId(standing))
+                && toleratedFailure.equals(lastFailedTaskId(serviceState))
                 && task.getDesiredState().getNumber() <= TaskState.COMPLETE_VALUE
                 && status.getErr().isEmpty();
     }
 
     private String reason(Requirements required) {
         if (rollback.isPresent()) {
-            return rollback.get().reason() + (standing.phase() == Phase.STUCK ? "; " + standing.reason() : "");
+            return rollback.get().reason() + (serviceState.phase() == Phase.STUCK ? "; " + serviceState.reason() : "");
         }
-        if (!standing.reason().isEmpty()) {
-            return standing.reason();
+        if (!serviceState.reason().isEmpty()) {
+            return serviceState.reason();
         }
-        if (required.completed() && !standing.finished()) {
+        if (required.completed() && !serviceState.finished()) {
             return "its tasks are running and have not completed";
         }
         return failedVerifications > 0 ? "its tasks do not keep running" : "";
@@ -214,7 +218,7 @@ final class ServiceTracker {
 
     private Duration monitor() {
         Duration configured =
-                Times.duration(standing.service().getSpec().getUpdate().getMonitor());
+                Times.duration(serviceState.service().getSpec().getUpdate().getMonitor());
         Duration period = configured.isZero() ? DEFAULT_MONITOR : configured;
         return switch (goal) {
             case CHANGED, ROLLED_BACK -> period;
@@ -225,13 +229,13 @@ final class ServiceTracker {
 
     /** Returns the rest of the monitoring period. Completed tasks cannot fail any more, and need no monitoring. */
     private Duration monitorLeft(Instant now) {
-        if (runningSince.isEmpty() || standing.job() || standing.finished() && standing.total() > 0) {
+        if (runningSince.isEmpty() || serviceState.job() || serviceState.finished() && serviceState.total() > 0) {
             return Duration.ZERO;
         }
         Instant since = runningSince.get();
         if (goal == Goal.RUNNING || goal == Goal.CONVERGED) {
             // Also count the time for which the tasks ran before the command began.
-            Instant lastStart = tasks(standing)
+            Instant lastStart = tasks(serviceState)
                     .map(SlotEvaluator::stateSince)
                     .max(Instant::compareTo)
                     .orElse(Instant.EPOCH);
@@ -241,20 +245,20 @@ final class ServiceTracker {
         return left.isNegative() ? Duration.ZERO : left;
     }
 
-    private Stream<Place> places(Phase phase) {
-        return standing.places().stream()
+    private Stream<SlotStatus> slots(Phase phase) {
+        return serviceState.slots().stream()
                 .filter(place -> place.phase() == phase && (place.counts() || phase == Phase.STUCK));
     }
 
-    private static Stream<Task> tasks(Standing standing) {
-        return standing.places().stream().filter(Place::counts).map(Place::task);
+    private static Stream<Task> tasks(ServiceState serviceState) {
+        return serviceState.slots().stream().filter(SlotStatus::counts).map(SlotStatus::task);
     }
 
-    private static Set<String> taskIds(Standing standing) {
-        return tasks(standing).map(Task::getId).collect(Collectors.toSet());
+    private static Set<String> taskIds(ServiceState serviceState) {
+        return tasks(serviceState).map(Task::getId).collect(Collectors.toSet());
     }
 
-    private static Optional<String> lastFailedTaskId(Standing standing) {
-        return standing.lastFailure().map(Task::getId);
+    private static Optional<String> lastFailedTaskId(ServiceState serviceState) {
+        return serviceState.lastFailure().map(Task::getId);
     }
 }
