@@ -35,5 +35,35 @@ public final class ErrorCodes {
     /** Only tasks that are shutting down use the object, so it can be removed soon. */
     public static final String IN_USE_BRIEFLY = "IN_USE_BRIEFLY";
 
+    /** No manager has the requested file. */
+    public static final String FILE_MISSING = "FILE_MISSING";
+
+    /** A file that the user named cannot be read. */
+    public static final String FILE_UNREADABLE = "FILE_UNREADABLE";
+
+    /** The thread was interrupted while it waited for the leader. */
+    public static final String INTERRUPTED = "INTERRUPTED";
+
+    /** Another operation has locked the volume. */
+    public static final String VOLUME_BUSY = "VOLUME_BUSY";
+
+    /** The managers have no room for the change. */
+    public static final String CAPACITY_EXCEEDED = "CAPACITY_EXCEEDED";
+
+    /** The node is down. */
+    public static final String NODE_DOWN = "NODE_DOWN";
+
+    /** Another node runs a version of Skep that does not support the request. */
+    public static final String OLDER_VERSION = "OLDER_VERSION";
+
+    /** The change requires a feature that some managers do not support. */
+    public static final String OLDER_MANAGERS = "OLDER_MANAGERS";
+
+    /** The manager requires the unlock key. */
+    public static final String LOCKED = "LOCKED";
+
+    /** The bundle that implements the operation is not running. */
+    public static final String BUNDLE_STOPPED = "BUNDLE_STOPPED";
+
     private ErrorCodes() {}
 }

@@ -1,5 +1,5 @@
 /** The error types that all parts of the plug-in API share. */
-@Version("0.1.0")
+@Version("0.2.0")
 @Export
 package org.skep.api;
 

@@ -240,7 +240,9 @@ public final class NodeLifecycle {
         NodeRecord node = requireMember();
         if (locked) {
             throw SkepException.state(
-                    "LOCKED", "the keys of this manager are locked", "unlock them with \"swarm unlock\" first");
+                    ErrorCodes.LOCKED,
+                    "the keys of this manager are locked",
+                    "unlock them with \"swarm unlock\" first");
         }
         // Check both conditions: during a role change, the node may have a manager certificate but no manager state.
         if (!isManager() || !conditions.isManagerActive()) {

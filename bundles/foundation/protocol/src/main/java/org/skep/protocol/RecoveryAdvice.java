@@ -64,6 +64,6 @@ public record RecoveryAdvice(Volume volume) {
     }
 
     private String name() {
-        return VolumeLocations.name(volume);
+        return Names.of(volume);
     }
 }

@@ -13,10 +13,6 @@ public final class VolumeLocations {
 
     private VolumeLocations() {}
 
-    public static String name(Volume volume) {
-        return volume.getSpec().getAnnotations().getName();
-    }
-
     /** Returns whether the swarm records the volume's locations. Options refer to storage that Skep does not manage. */
     public static boolean isTracked(Volume volume) {
         return isTracked(volume.getSpec().getDriver());

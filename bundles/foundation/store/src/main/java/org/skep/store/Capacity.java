@@ -3,6 +3,7 @@ package org.skep.store;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.protocol.value.ByteSize;
 
@@ -22,7 +23,7 @@ import org.skep.protocol.value.ByteSize;
 public record Capacity(long services, long otherObjects, long storedTasks, long reservedTasks, List<Manager> managers) {
 
     /** The code of the error for a change that does not fit. */
-    public static final String EXCEEDED = "CAPACITY_EXCEEDED";
+    public static final String EXCEEDED = ErrorCodes.CAPACITY_EXCEEDED;
 
     /** The heap that a daemon needs without any state. */
     private static final long DAEMON_BYTES = 48L << 20;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.http.Exchange;
 import org.skep.shell.visit.Lines;
@@ -48,7 +49,7 @@ record DashboardCommandHandler(Lines commandRunner, PluginPanels panels) {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw SkepException.state(
-                    "INTERRUPTED", "the command was interrupted because the dashboard is shutting down", "");
+                    ErrorCodes.INTERRUPTED, "the command was interrupted because the dashboard is shutting down", "");
         }
         Map<String, Object> response = Map.of(
                 "status", exitStatus,

@@ -17,6 +17,7 @@ import org.skep.protocol.Driver;
 import org.skep.protocol.IPAMConfig;
 import org.skep.protocol.IPAMConfig.AddressFamily;
 import org.skep.protocol.IPAMOptions;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -142,7 +143,7 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
                 ? AttachableNetwork.addresses(view.nodes().size())
                 : 1;
         Cidr subnet = pool.findFreeSubnet(network.getSpec().getIngress(), minAddresses, taken, lastSubnet)
-                .orElseThrow(() -> new NotAllocatableException("no free subnet for network " + name(network)
+                .orElseThrow(() -> new NotAllocatableException("no free subnet for network " + Names.of(network)
                         + ": other networks and the nodes' own subnets use all of " + pool));
         lastSubnet = Optional.of(subnet);
         return subnet;
@@ -160,8 +161,8 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
         if (!requested.isEmpty()) {
             Network owner = requested.matches(VNI_PATTERN) ? taken.get(Integer.parseInt(requested)) : null;
             if (owner != null && !owner.getId().equals(network.getId())) {
-                throw new NotAllocatableException("cannot allocate network " + name(network) + ": VXLAN ID " + requested
-                        + " is already in use by network " + name(owner));
+                throw new NotAllocatableException("cannot allocate network " + Names.of(network) + ": VXLAN ID "
+                        + requested + " is already in use by network " + Names.of(owner));
             }
             return requested;
         }
@@ -180,9 +181,5 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
             }
         }
         return all;
-    }
-
-    private static String name(Network network) {
-        return network.getSpec().getAnnotations().getName();
     }
 }

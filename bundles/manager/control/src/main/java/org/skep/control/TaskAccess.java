@@ -2,13 +2,13 @@ package org.skep.control;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.skep.protocol.revision.Requester;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.ProcessList;
 import org.skep.protocol.reach.Usage;
+import org.skep.protocol.revision.Requester;
 
 /** Task access: exec, resource usage and process lists for running tasks on any node. */
 public interface TaskAccess {

@@ -2,6 +2,7 @@ package org.skep.agent;
 
 import com.google.protobuf.ByteString;
 import java.util.concurrent.TimeUnit;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.protocol.file.FileRequest;
 import org.skep.protocol.session.WorkerSession;
@@ -27,7 +28,7 @@ public record ArtifactFetcher(WorkerSession session) implements Download.Source 
             try {
                 return (attempt == 1 ? firstAttempt : PendingChunk.of(session.read(request))).await();
             } catch (SkepException e) {
-                if (!e.code().equals("FILE_MISSING") || attempt == MAX_ATTEMPTS) {
+                if (!e.code().equals(ErrorCodes.FILE_MISSING) || attempt == MAX_ATTEMPTS) {
                     throw e;
                 }
                 TimeUnit.MILLISECONDS.sleep(RETRY_DELAY_MILLIS);

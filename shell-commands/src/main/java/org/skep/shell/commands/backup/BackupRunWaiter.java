@@ -7,8 +7,8 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
 import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupRun;
 
@@ -36,7 +36,7 @@ record BackupRunWaiter(Control control, Session session, Volume volume) {
             BackupProblem problem = run.getProblem();
             throw SkepException.state(
                     problem.getCode(),
-                    describeFailure(run) + VolumeLocations.name(volume) + ": " + problem.getMessage(),
+                    describeFailure(run) + Names.of(volume) + ": " + problem.getMessage(),
                     problem.getHint());
         }
         return Outcome.text(DeletionRules.shortId(run.getSnapshotId()));
@@ -58,14 +58,14 @@ record BackupRunWaiter(Control control, Session session, Volume volume) {
                     .findFirst()
                     .orElseThrow(() -> SkepException.state(
                             ErrorCodes.OUTCOME_UNKNOWN,
-                            "volume " + VolumeLocations.name(volume) + " no longer records the operation",
+                            "volume " + Names.of(volume) + " no longer records the operation",
                             "\"volume inspect\" shows the later operations"));
             if (run.hasFinishedAt()) {
                 return run;
             }
             if (!run.getStep().isEmpty() && !run.getStep().equals(printed)) {
                 printed = run.getStep();
-                session.err().println(VolumeLocations.name(volume) + ": " + printed);
+                session.err().println(Names.of(volume) + ": " + printed);
                 session.err().flush();
             }
             Thread.sleep(POLL_INTERVAL.toMillis());

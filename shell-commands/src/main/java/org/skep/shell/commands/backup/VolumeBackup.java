@@ -15,8 +15,8 @@ import org.skep.control.VolumeBackups;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.shell.commands.completion.VolumeNames;
@@ -94,7 +94,7 @@ public final class VolumeBackup implements ShellCommand {
             VolumeBackupRun run = backups.backUp(volume.getId(), policy);
             return detach ? Outcome.done() : new BackupRunWaiter(control, session, volume).await(run);
         }
-        return Outcome.text(VolumeLocations.name(volume));
+        return Outcome.text(Names.of(volume));
     }
 
     private void checkFlags() {

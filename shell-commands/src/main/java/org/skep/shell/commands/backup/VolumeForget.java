@@ -16,8 +16,8 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.SnapshotDeletion;
 import org.skep.protocol.volume.SnapshotSelection;
 import org.skep.protocol.volume.VolumeSnapshot;
@@ -74,7 +74,7 @@ public final class VolumeForget implements ShellCommand {
         Volume volume = control.volumes().get(reference);
         SnapshotSelection selection = repository.selection(control);
         List<VolumeSnapshot> chosen = choose(control.volumeBackups().snapshots(volume.getId(), selection));
-        String warning = "This will delete these snapshots of volume " + VolumeLocations.name(volume) + "."
+        String warning = "This will delete these snapshots of volume " + Names.of(volume) + "."
                 + chosen.stream()
                         .map(snapshot -> "\n  " + VolumeSnapshots.describe(snapshot))
                         .collect(Collectors.joining());

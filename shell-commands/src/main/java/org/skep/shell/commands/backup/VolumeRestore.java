@@ -15,8 +15,8 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.SnapshotSelection;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeLocation;
@@ -119,7 +119,7 @@ public final class VolumeRestore implements ShellCommand {
                                 ? copy.getState() == VolumeLocation.State.CURRENT
                                 : copy.getNodeId().equals(selection.getNode()))
                         .toList();
-        String warning = "This will replace the data of volume " + VolumeLocations.name(volume)
+        String warning = "This will replace the data of volume " + Names.of(volume)
                 + (node.isEmpty() ? "" : " on node " + node)
                 + " with snapshot " + VolumeSnapshots.describe(chosen)
                 + ", and restart the tasks that mount the volume."

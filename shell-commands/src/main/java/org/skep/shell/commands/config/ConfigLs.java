@@ -19,6 +19,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Config;
+import org.skep.protocol.Names;
 import org.skep.protocol.value.HumanDurations;
 import org.skep.shell.commands.content.ContentSummary;
 import org.skep.shell.commands.listing.FilterKeys;
@@ -38,8 +39,8 @@ public final class ConfigLs implements ShellCommand {
     private static final FilterKeys<Config> KEYS = new FilterKeys<Config>()
             .prefix("id", Config::getId)
             .label("label", config -> config.getSpec().getAnnotations().getLabelsMap())
-            .prefix("name", ConfigLs::name)
-            .key("names", (config, name) -> name(config).equals(name));
+            .prefix("name", Names::of)
+            .key("names", (config, name) -> Names.of(config).equals(name));
 
     @Mixin
     private ListOptions options = new ListOptions();
@@ -66,11 +67,11 @@ public final class ConfigLs implements ShellCommand {
         Instant now = clock.instant();
         List<Config> configs = control.configs().list().stream()
                 .filter(matches)
-                .sorted(Comparator.comparing(ConfigLs::name, new NaturalOrder()))
+                .sorted(Comparator.comparing(Names::of, new NaturalOrder()))
                 .toList();
         List<Column<Config>> columns = List.of(
                 Column.of("ID", "ID", Config::getId),
-                Column.of("NAME", "Name", ConfigLs::name),
+                Column.of("NAME", "Name", Names::of),
                 Column.of(
                         "CREATED",
                         "CreatedAt",
@@ -89,9 +90,5 @@ public final class ConfigLs implements ShellCommand {
                 LabelColumns.lookupColumn(
                         config -> config.getSpec().getAnnotations().getLabelsMap()));
         return Outcome.table(columns, configs, options);
-    }
-
-    private static String name(Config config) {
-        return config.getSpec().getAnnotations().getName();
     }
 }

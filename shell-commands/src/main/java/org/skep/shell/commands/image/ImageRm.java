@@ -5,6 +5,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
@@ -47,7 +48,7 @@ public final class ImageRm implements ShellCommand {
                 images.remove(SwarmImageName.parse(reference), force);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw SkepException.state("INTERRUPTED", "interrupted while removing " + reference, "");
+                throw SkepException.state(ErrorCodes.INTERRUPTED, "interrupted while removing " + reference, "");
             }
             return Outcome.text(reference);
         });

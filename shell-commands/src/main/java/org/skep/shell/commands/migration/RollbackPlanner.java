@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.skep.control.Control;
 import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
@@ -65,7 +66,7 @@ record RollbackPlanner(MigrationContext context, Findings findings) {
                     .flatMap(state -> VolumeLocations.inState(volume, state).stream())
                     .filter(copy -> context.plan().skepNodeIds().containsValue(copy.getNodeId()))
                     .forEach(copy -> findings.warn("node " + VolumeLocations.nodeName(copy)
-                            + " has an outdated copy of volume " + VolumeLocations.name(volume)
+                            + " has an outdated copy of volume " + Names.of(volume)
                             + ", on which swarm mode may start a task (after the rollback, exclude the node with a"
                             + " placement constraint, or remove the copy there with \"docker volume rm\")"));
         }
@@ -74,7 +75,7 @@ record RollbackPlanner(MigrationContext context, Findings findings) {
     private List<Volume> migratedVolumes() {
         Set<String> names = volumeNames();
         return context.control().volumes().list().stream()
-                .filter(volume -> names.contains(VolumeLocations.name(volume)))
+                .filter(volume -> names.contains(Names.of(volume)))
                 .toList();
     }
 
@@ -135,7 +136,7 @@ record RollbackPlanner(MigrationContext context, Findings findings) {
     Set<String> volumeNames() {
         MigrationPlan plan = context.plan();
         Set<String> names = new TreeSet<>();
-        plan.objects().getVolumesList().forEach(volume -> names.add(VolumeLocations.name(volume)));
+        plan.objects().getVolumesList().forEach(volume -> names.add(Names.of(volume)));
         for (ServiceSpec spec : plan.objects().getServicesList()) {
             for (SwarmModeNode node : plan.source().nodes()) {
                 long slots = Math.max(1, spec.getReplicated().getReplicas());
@@ -150,14 +151,14 @@ record RollbackPlanner(MigrationContext context, Findings findings) {
     List<String> busyVolumes() {
         return migratedVolumes().stream()
                 .filter(volume -> volume.hasLock() || VolumeLocations.isMoving(volume))
-                .map(volume -> "volume " + VolumeLocations.name(volume) + " is being moved, backed up or restored")
+                .map(volume -> "volume " + Names.of(volume) + " is being moved, backed up or restored")
                 .toList();
     }
 
     /** Returns {@link MigrationPlan#homes} after the moves that happened in Skep. */
     Map<String, List<String>> currentHomes() {
         Map<String, Volume> volumes = new HashMap<>();
-        context.control().volumes().list().forEach(volume -> volumes.put(VolumeLocations.name(volume), volume));
+        context.control().volumes().list().forEach(volume -> volumes.put(Names.of(volume), volume));
         Map<String, List<String>> homes = new TreeMap<>();
         for (ServiceSpec spec : context.plan().objects().getServicesList()) {
             List<String> before =
@@ -203,7 +204,7 @@ record RollbackPlanner(MigrationContext context, Findings findings) {
             findings.refuse(
                     "no active node of swarm mode has the data of service "
                             + spec.getAnnotations().getName() + " in "
-                            + withData.stream().map(VolumeLocations::name).toList(),
+                            + withData.stream().map(Names::of).toList(),
                     "move the data to such a node with \"volume move\"");
             return before;
         }
@@ -241,7 +242,7 @@ record RollbackPlanner(MigrationContext context, Findings findings) {
         for (Volume volume : migratedVolumes()) {
             if (volume.getSpec().hasBackup()) {
                 String schedule = volume.getSpec().getBackup().getSchedule();
-                changes.add("volume " + VolumeLocations.name(volume) + " got "
+                changes.add("volume " + Names.of(volume) + " got "
                         + (schedule.isEmpty() ? "backup settings" : "the backup schedule \"" + schedule + "\"")
                         + " for target " + volume.getSpec().getBackup().getTarget());
             }

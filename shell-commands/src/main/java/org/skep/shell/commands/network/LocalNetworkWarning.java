@@ -5,7 +5,7 @@ import java.util.stream.Collectors;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
 import org.skep.docker.json.NetworkTree;
-import org.skep.protocol.Network;
+import org.skep.protocol.Names;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -33,7 +33,7 @@ public final class LocalNetworkWarning {
         String names = control.networks().list().stream()
                 .filter(network -> networks.contains(network.getId()))
                 .filter(network -> NetworkTree.scope(network).equals("local") && !NetworkTree.builtin(network))
-                .map(LocalNetworkWarning::name)
+                .map(Names::of)
                 .sorted()
                 .collect(Collectors.joining(", "));
         if (!names.isEmpty() && control.nodes().list().size() > 1) {
@@ -42,10 +42,6 @@ public final class LocalNetworkWarning {
                             + " can reach each other on it\n");
             session.err().flush();
         }
-    }
-
-    private static String name(Network network) {
-        return network.getSpec().getAnnotations().getName();
     }
 
     private static List<String> attachedNetworks(ServiceSpec spec) {

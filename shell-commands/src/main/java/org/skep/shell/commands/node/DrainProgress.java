@@ -11,6 +11,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.command.StillRunning;
 import org.skep.control.Control;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
@@ -76,15 +77,14 @@ final class DrainProgress {
                                 Stream.of(new ProgressLine(name, line, line)),
                                 moving.stream()
                                         .filter(VolumeLocations::isMoving)
-                                        .map(volume -> VolumeMoveProgress.line(
-                                                VolumeLocations.name(volume), volume.getMove())))
+                                        .map(volume -> VolumeMoveProgress.line(Names.of(volume), volume.getMove())))
                         .toList());
                 if (timeout.isPresent()
                         && Duration.between(start, clock.instant()).compareTo(timeout.get()) >= 0) {
                     throw remaining.isEmpty()
                             ? SkepException.state(
                                     "NOT_DRAINED",
-                                    "volume " + VolumeLocations.name(moving.get(0)) + " is still on " + name + " after "
+                                    "volume " + Names.of(moving.get(0)) + " is still on " + name + " after "
                                             + GoDuration.print(timeout.get()),
                                     "the node is still draining")
                             : timeoutError(name, remaining, timeout.get());
@@ -109,7 +109,7 @@ final class DrainProgress {
                 .filter(volume -> volume.getMove().getDrain()
                         && volume.getMove().getFromNodeId().equals(id)
                         && !volume.getMove().getError().isEmpty())
-                .map(volume -> "volume " + VolumeLocations.name(volume) + " cannot move: "
+                .map(volume -> "volume " + Names.of(volume) + " cannot move: "
                         + volume.getMove().getError())
                 .collect(Collectors.joining("; "));
         if (!failures.isEmpty()) {
@@ -124,7 +124,7 @@ final class DrainProgress {
         volumes.stream()
                 .filter(volume -> VolumeLocations.isCurrentOn(volume, id))
                 .forEach(volume -> session.err()
-                        .println("WARNING! Node " + name + " still has data of volume " + VolumeLocations.name(volume)
+                        .println("WARNING! Node " + name + " still has data of volume " + Names.of(volume)
                                 + (volume.getMove().getDrain()
                                                 && !volume.getMove().getError().isEmpty()
                                         ? ": " + volume.getMove().getError()

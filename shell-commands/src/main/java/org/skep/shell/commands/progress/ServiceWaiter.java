@@ -14,6 +14,7 @@ import org.skep.control.Control;
 import org.skep.control.status.DeploymentStatus;
 import org.skep.control.status.DeploymentTracker;
 import org.skep.control.status.Goal;
+import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.stack.StackChange;
@@ -84,7 +85,7 @@ public final class ServiceWaiter {
                         serviceExists
                                 ? "the service still exists"
                                 : taskCount + (taskCount == 1 ? " task is" : " tasks are") + " still present",
-                        serviceExists ? "remove it with \"service rm " + name(service) + "\"" : "");
+                        serviceExists ? "remove it with \"service rm " + Names.of(service) + "\"" : "");
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
@@ -119,7 +120,7 @@ public final class ServiceWaiter {
             return;
         }
         new FailureReport(control, session).print(status);
-        String name = name(service);
+        String name = Names.of(service);
         String reason = FailureReport.summary(status, name);
         if (status.result() == DeploymentStatus.Result.TIMED_OUT) {
             throw timedOut(service, goalPhrase, reason, "see \"service explain " + name + "\"");
@@ -134,12 +135,8 @@ public final class ServiceWaiter {
     private SkepException timedOut(Service service, String goalPhrase, String reason, String hint) {
         return SkepException.state(
                 "TIMEOUT",
-                "service " + name(service) + " has not " + goalPhrase + " after "
+                "service " + Names.of(service) + " has not " + goalPhrase + " after "
                         + GoDuration.print(timeout.orElseThrow()) + ": " + reason,
                 hint);
-    }
-
-    private static String name(Service service) {
-        return service.getSpec().getAnnotations().getName();
     }
 }

@@ -19,7 +19,7 @@ record NodeRegistration(Control control, boolean manager, Duration timeout) {
      * Errors that are retried. A restarting node may appear to be down, or may still be listed with its previous
      * version until the node sends a new node description.
      */
-    private static final Set<String> TRANSIENT_ERRORS = Set.of("NODE_DOWN", "OLDER_VERSION");
+    private static final Set<String> TRANSIENT_ERRORS = Set.of(ErrorCodes.NODE_DOWN, ErrorCodes.OLDER_VERSION);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 

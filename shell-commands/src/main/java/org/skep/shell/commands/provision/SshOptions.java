@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.apache.sshd.common.NamedResource;
 import org.apache.sshd.common.config.keys.FilePasswordProvider;
 import org.apache.sshd.common.util.security.SecurityUtils;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.shell.keys.JdkEd25519;
@@ -65,7 +66,7 @@ public final class SshOptions {
                 keys.addAll(parseKeys(file, session.read(file, MAX_KEY_FILE_SIZE), session));
             } catch (SkepException e) {
                 // Skip a default key file that is missing or unreadable.
-                if (!e.code().equals("FILE_UNREADABLE")) {
+                if (!e.code().equals(ErrorCodes.FILE_UNREADABLE)) {
                     throw e;
                 }
             }

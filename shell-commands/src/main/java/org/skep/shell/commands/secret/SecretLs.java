@@ -18,6 +18,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Names;
 import org.skep.protocol.Secret;
 import org.skep.protocol.value.HumanDurations;
 import org.skep.shell.commands.content.ContentSummary;
@@ -38,8 +39,8 @@ public final class SecretLs implements ShellCommand {
     private static final FilterKeys<Secret> FILTER_KEYS = new FilterKeys<Secret>()
             .prefix("id", Secret::getId)
             .label("label", secret -> secret.getSpec().getAnnotations().getLabelsMap())
-            .prefix("name", SecretLs::name)
-            .key("names", (secret, name) -> name(secret).equals(name));
+            .prefix("name", Names::of)
+            .key("names", (secret, name) -> Names.of(secret).equals(name));
 
     @Mixin
     private ListOptions options = new ListOptions();
@@ -66,11 +67,11 @@ public final class SecretLs implements ShellCommand {
         Instant now = clock.instant();
         List<Secret> secrets = control.secrets().list().stream()
                 .filter(matches)
-                .sorted(Comparator.comparing(SecretLs::name, new NaturalOrder()))
+                .sorted(Comparator.comparing(Names::of, new NaturalOrder()))
                 .toList();
         List<Column<Secret>> columns = List.of(
                 Column.of("ID", "ID", Secret::getId),
-                Column.of("NAME", "Name", SecretLs::name),
+                Column.of("NAME", "Name", Names::of),
                 Column.of("DRIVER", "Driver", secret -> secret.getSpec()
                         .getDriver()
                         .getName()),
@@ -92,9 +93,5 @@ public final class SecretLs implements ShellCommand {
                 LabelColumns.lookupColumn(
                         secret -> secret.getSpec().getAnnotations().getLabelsMap()));
         return Outcome.table(columns, secrets, options);
-    }
-
-    private static String name(Secret secret) {
-        return secret.getSpec().getAnnotations().getName();
     }
 }

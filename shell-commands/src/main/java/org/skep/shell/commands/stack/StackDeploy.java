@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
@@ -177,7 +178,7 @@ public final class StackDeploy implements ShellCommand {
         try {
             return builds.get(0).reserve(repositories);
         } catch (SkepException e) {
-            if (build || !e.code().equals("CAPACITY_EXCEEDED")) {
+            if (build || !e.code().equals(ErrorCodes.CAPACITY_EXCEEDED)) {
                 throw e;
             }
             // Full managers refuse the reservation, but must accept a deploy that makes room.

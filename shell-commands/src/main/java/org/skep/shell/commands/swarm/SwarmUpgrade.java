@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
@@ -121,7 +122,7 @@ public final class SwarmUpgrade implements ShellCommand {
                             archive,
                             signatureFile == null ? new byte[0] : session.read(signatureFile, MAX_SIGNATURE_SIZE));
         } catch (IOException e) {
-            throw SkepException.user("FILE_UNREADABLE", "cannot read " + file + ": " + IoReasons.of(e), "");
+            throw SkepException.user(ErrorCodes.FILE_UNREADABLE, "cannot read " + file + ": " + IoReasons.of(e), "");
         }
     }
 

@@ -64,11 +64,11 @@ public final class UserManagement {
             change(name, UserChange.newBuilder().setAdd(user), session);
         } catch (SkepException e) {
             switch (e.code()) {
-                case ErrorCodes.NOT_A_MANAGER, "OLDER_MANAGERS" -> {
+                case ErrorCodes.NOT_A_MANAGER, ErrorCodes.OLDER_MANAGERS -> {
                     addLocal(name, role, keys);
                     warn(session, "'" + name + "' is a local user of this node, because " + e.getMessage());
                 }
-                case ErrorCodes.NO_LEADER, "LOCKED" ->
+                case ErrorCodes.NO_LEADER, ErrorCodes.LOCKED ->
                     throw new SkepException(
                             e.kind(),
                             e.code(),

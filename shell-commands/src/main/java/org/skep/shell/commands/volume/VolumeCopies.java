@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.control.Control;
 import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.value.HumanDurations;
@@ -28,7 +29,7 @@ public record VolumeCopies(Control control) {
     static String describe(List<Volume> volumes) {
         return volumes.stream()
                 .flatMap(volume -> volume.getLocationsCount() == 0
-                        ? Stream.of("\n  " + VolumeLocations.name(volume)
+                        ? Stream.of("\n  " + Names.of(volume)
                                 + (VolumeLocations.isTracked(volume) ? ": no data found" : ""))
                         : volume.getLocationsList().stream().map(copy -> describe(volume, copy)))
                 .collect(Collectors.joining());
@@ -36,7 +37,7 @@ public record VolumeCopies(Control control) {
 
     public static String describe(Volume volume, VolumeLocation copy) {
         VolumeData data = copy.getData();
-        return "\n  " + VolumeLocations.name(volume) + " on " + VolumeLocations.nodeName(copy) + ": "
+        return "\n  " + Names.of(volume) + " on " + VolumeLocations.nodeName(copy) + ": "
                 + (data.hasSizeBytes() ? DecimalSize.print(data.getSizeBytes()) : "unknown size")
                 + (data.hasModifiedAt()
                         ? ", modified "

@@ -22,6 +22,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.Task;
@@ -67,9 +68,9 @@ public final class VolumeLs implements ShellCommand {
         Predicate<Volume> matches = filter.toPredicate(filterKeys());
         List<Volume> volumes = control.volumes().list().stream()
                 .filter(matches)
-                .sorted(Comparator.comparing(VolumeLs::name, new NaturalOrder()))
+                .sorted(Comparator.comparing(Names::of, new NaturalOrder()))
                 .toList();
-        Column<Volume> name = Column.of("VOLUME NAME", "Name", VolumeLs::name);
+        Column<Volume> name = Column.of("VOLUME NAME", "Name", Names::of);
         Column<Volume> driver = Column.of(
                 "DRIVER", "Driver", volume -> volume.getSpec().getDriver().getName());
         Column<Volume> labels = Column.hidden(
@@ -104,13 +105,13 @@ public final class VolumeLs implements ShellCommand {
     private FilterKeys<Volume> filterKeys() {
         Set<String> used = filter.has(DANGLING) ? usedVolumeNames() : Set.of();
         return new FilterKeys<Volume>()
-                .flag(DANGLING, (volume, dangling) -> used.contains(name(volume)) != dangling)
+                .flag(DANGLING, (volume, dangling) -> used.contains(Names.of(volume)) != dangling)
                 .key(
                         "driver",
                         (volume, driver) ->
                                 volume.getSpec().getDriver().getName().equals(driver))
                 .label("label", volume -> volume.getSpec().getAnnotations().getLabelsMap())
-                .search("name", VolumeLs::name);
+                .search("name", Names::of);
     }
 
     /** Returns the volumes that services or unfinished tasks use. */
@@ -144,9 +145,5 @@ public final class VolumeLs implements ShellCommand {
                         node.getPlatform().getOs(),
                         node.getPlatform().getArchitecture()),
                 name);
-    }
-
-    private static String name(Volume volume) {
-        return volume.getSpec().getAnnotations().getName();
     }
 }

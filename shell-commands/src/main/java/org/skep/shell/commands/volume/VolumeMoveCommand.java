@@ -12,8 +12,8 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.completion.VolumeNames;
 import picocli.CommandLine.Command;
@@ -57,7 +57,7 @@ public final class VolumeMoveCommand implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         List<Volume> group = control.volumes().move(reference, node);
-        List<String> names = group.stream().map(VolumeLocations::name).toList();
+        List<String> names = group.stream().map(Names::of).toList();
         if (!detach) {
             new VolumeMoveProgress(control, session).await(group, node);
         }

@@ -7,6 +7,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.command.StillRunning;
 import org.skep.control.Control;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSummary;
@@ -25,7 +26,7 @@ public record VolumeMoveProgress(Control control, Session session) {
      * @throws StillRunning if the user interrupts the wait
      */
     void await(List<Volume> group, String node) throws InterruptedException {
-        String names = group.stream().map(VolumeLocations::name).collect(Collectors.joining(", "));
+        String names = group.stream().map(Names::of).collect(Collectors.joining(", "));
         ProgressDisplay display = ProgressDisplay.forSession(session);
         Volume volume = group.get(0);
         try {

@@ -16,8 +16,8 @@ import org.skep.control.Control;
 import org.skep.control.Volumes;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.Pruner;
 import org.skep.shell.commands.listing.FilterKeys;
@@ -88,9 +88,7 @@ public final class VolumePrune implements ShellCommand {
             }
         }
         return new Pruner("Deleted Volumes:")
-                .prune(
-                        volumes.stream().map(VolumeLocations::name).toList(),
-                        new VolumeRemover(control, session)::remove);
+                .prune(volumes.stream().map(Names::of).toList(), new VolumeRemover(control, session)::remove);
     }
 
     private static Volume withoutKeptCopies(Volume volume) {

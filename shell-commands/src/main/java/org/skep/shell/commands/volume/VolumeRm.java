@@ -17,8 +17,8 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.ObjectRemover;
@@ -75,8 +75,8 @@ public final class VolumeRm implements ShellCommand {
         }
         return new ObjectRemover(force).removeEach(references, reference -> {
             Set<String> confirmedNodeIds = listed.stream()
-                    .filter(volume -> VolumeLocations.name(volume).equals(reference)
-                            || volume.getId().equals(reference))
+                    .filter(volume ->
+                            Names.of(volume).equals(reference) || volume.getId().equals(reference))
                     .flatMap(volume -> volume.getLocationsList().stream())
                     .filter(copy -> copy.getData().getExternal())
                     .map(VolumeLocation::getNodeId)
@@ -99,7 +99,7 @@ public final class VolumeRm implements ShellCommand {
     private static boolean confirm(List<Volume> volumes, Session session) throws InterruptedException {
         return new Confirmation(session)
                 .confirm("This will delete the data of " + (volumes.size() == 1 ? "volume " : "volumes ")
-                        + volumes.stream().map(VolumeLocations::name).collect(Collectors.joining(", "))
+                        + volumes.stream().map(Names::of).collect(Collectors.joining(", "))
                         + " on all nodes." + VolumeCopies.describe(volumes));
     }
 }

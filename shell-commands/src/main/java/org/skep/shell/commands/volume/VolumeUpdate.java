@@ -12,7 +12,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.Names;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.shell.commands.completion.NodeNames;
@@ -76,6 +76,6 @@ public final class VolumeUpdate implements ShellCommand {
         if (startEmpty) {
             request.setStartEmpty(true);
         }
-        return Outcome.text(VolumeLocations.name(control.volumes().update(request.build())));
+        return Outcome.text(Names.of(control.volumes().update(request.build())));
     }
 }

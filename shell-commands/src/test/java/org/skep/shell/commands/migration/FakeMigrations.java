@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.skep.control.Migrations;
 import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PluginDescription;
@@ -88,7 +89,7 @@ final class FakeMigrations implements Migrations {
             control.tasks.removeIf(task -> task.getServiceId().equals(name));
             control.services.removeIf(service -> service.getId().equals(name));
         }
-        control.volumes.removeIf(volume -> write.getRemoveVolumesList().contains(VolumeLocations.name(volume)));
+        control.volumes.removeIf(volume -> write.getRemoveVolumesList().contains(Names.of(volume)));
         if (write.hasCreate()) {
             create(write.getCreate());
         }

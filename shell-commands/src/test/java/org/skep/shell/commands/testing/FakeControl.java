@@ -41,6 +41,7 @@ import org.skep.control.status.ServiceState;
 import org.skep.control.status.ServiceTasks;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.LogMessage;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.Node;
@@ -52,16 +53,15 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserChangeResult;
 import org.skep.protocol.control.Explanation;
 import org.skep.protocol.control.TaskCounts;
 import org.skep.protocol.control.UpdateVolumeRequest;
+import org.skep.protocol.reach.NetworkPath;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
-import org.skep.protocol.reach.NetworkPath;
 import org.skep.protocol.volume.VolumeMove;
 
 /** An in-memory {@code Control} that keeps the swarm's objects in lists. */
@@ -441,7 +441,7 @@ public final class FakeControl implements Control {
             @Override
             public List<Volume> findCopies(List<Volume> asked, boolean onlyUnused) {
                 return asked.stream()
-                        .filter(volume -> !onlyUnused || !mountedVolumes.contains(VolumeLocations.name(volume)))
+                        .filter(volume -> !onlyUnused || !mountedVolumes.contains(Names.of(volume)))
                         .toList();
             }
 

@@ -12,13 +12,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.skep.api.SkepException;
 import org.skep.control.TaskAccess;
-import org.skep.protocol.revision.Requester;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.ProcessList;
 import org.skep.protocol.reach.Usage;
+import org.skep.protocol.revision.Requester;
 
 /** Fake task access. A command echoes its input, if any, and exits with the status that the test sets. */
 public final class FakeTaskAccess implements TaskAccess {

@@ -3,6 +3,7 @@ package org.skep.images.internal;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 
 /** Runs at most one call for each key. Later callers wait for the running call, and share its result. Thread-safe. */
@@ -32,8 +33,8 @@ final class SharedCalls {
         } finally {
             running.remove(key);
             if (!result.isDone()) {
-                result.completeExceptionally(
-                        SkepException.state("INTERRUPTED", "the copy of " + key + " was interrupted", "try again"));
+                result.completeExceptionally(SkepException.state(
+                        ErrorCodes.INTERRUPTED, "the copy of " + key + " was interrupted", "try again"));
             }
         }
     }

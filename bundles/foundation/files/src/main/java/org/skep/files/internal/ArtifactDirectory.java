@@ -25,6 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
@@ -161,7 +162,10 @@ final class ArtifactDirectory {
             throw missing(request.getDigest());
         } catch (IOException e) {
             throw SkepException.resource(
-                    "FILE_UNREADABLE", "a manager cannot read " + request.getDigest() + ": " + IoReasons.of(e), "", e);
+                    ErrorCodes.FILE_UNREADABLE,
+                    "a manager cannot read " + request.getDigest() + ": " + IoReasons.of(e),
+                    "",
+                    e);
         }
     }
 
@@ -196,6 +200,6 @@ final class ArtifactDirectory {
     }
 
     private static SkepException missing(String digest) {
-        return SkepException.state("FILE_MISSING", "the manager does not have the file " + digest, "");
+        return SkepException.state(ErrorCodes.FILE_MISSING, "the manager does not have the file " + digest, "");
     }
 }

@@ -12,6 +12,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
@@ -142,7 +143,7 @@ public final class ManagerArtifactStore implements SwarmFiles, ManagerContent {
             }
             return false;
         } catch (SkepException e) {
-            return presentIfUnknown && !e.code().equals("FILE_MISSING");
+            return presentIfUnknown && !e.code().equals(ErrorCodes.FILE_MISSING);
         }
     }
 }

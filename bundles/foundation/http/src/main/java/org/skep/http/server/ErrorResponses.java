@@ -27,7 +27,7 @@ final class ErrorResponses {
             Map.entry("NOT_IN_SWARM", 503),
             Map.entry("ALREADY_IN_SWARM", 503),
             Map.entry("FORCE_REQUIRED", 503),
-            Map.entry("LOCKED", 503),
+            Map.entry(ErrorCodes.LOCKED, 503),
             Map.entry(ErrorCodes.NO_LEADER, 503),
             Map.entry("NOT_SUPPORTED", 501),
             Map.entry("MODE_CHANGE", 501));

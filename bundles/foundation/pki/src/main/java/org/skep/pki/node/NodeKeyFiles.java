@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.bouncycastle.util.io.pem.PemHeader;
 import org.bouncycastle.util.io.pem.PemObject;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
@@ -105,7 +106,7 @@ final class NodeKeyFiles {
         Content content = read();
         if (content.locked() && unlockKey.isEmpty()) {
             throw SkepException.state(
-                    "LOCKED", "this manager is locked", "run 'swarm unlock' with the swarm's unlock key");
+                    ErrorCodes.LOCKED, "this manager is locked", "run 'swarm unlock' with the swarm's unlock key");
         }
         byte[] stateKey = content.stateKey();
         if (content.locked()) {

@@ -11,6 +11,7 @@ import java.util.function.UnaryOperator;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.protocol.Ids;
+import org.skep.protocol.Names;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
@@ -88,8 +89,8 @@ public final class VolumeLease implements AutoCloseable {
     public static void requireIdle(Volume volume) {
         if (!isIdle(volume)) {
             throw SkepException.state(
-                    "VOLUME_BUSY",
-                    "volume " + VolumeLocations.name(volume) + " is busy: a "
+                    ErrorCodes.VOLUME_BUSY,
+                    "volume " + Names.of(volume) + " is busy: a "
                             + (volume.hasLock() ? volume.getLock().getOperation() : "move") + " is in progress",
                     "try again when it has finished; \"volume ls\" shows its status");
         }

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.PreStartSteps;
@@ -93,9 +94,9 @@ public record VolumeUse(View view) {
     }
 
     public boolean uses(Task task, Volume volume) {
-        return mounts(task.getSpec()).stream().anyMatch(mount -> name(task, mount)
-                .filter(VolumeLocations.name(volume)::equals)
-                .isPresent());
+        return mounts(task.getSpec()).stream()
+                .anyMatch(mount ->
+                        name(task, mount).filter(Names.of(volume)::equals).isPresent());
     }
 
     /** Returns the tasks that mount the volume, including ended tasks. */
@@ -116,7 +117,7 @@ public record VolumeUse(View view) {
 
     private static boolean mayName(Mount mount, Volume volume) {
         String source = mount.getSource();
-        String name = VolumeLocations.name(volume);
+        String name = Names.of(volume);
         return isTemplate(mount)
                 ? name.startsWith(source.substring(0, source.indexOf(TEMPLATE_START)))
                 : name.equals(source);
@@ -130,7 +131,7 @@ public record VolumeUse(View view) {
         return mounts(service.getSpec().getTask()).stream()
                 .filter(mount -> mayName(mount, volume))
                 .anyMatch(mount -> possibleTasks(service, volume)
-                        .anyMatch(task -> name(task, mount).equals(Optional.of(VolumeLocations.name(volume)))));
+                        .anyMatch(task -> name(task, mount).equals(Optional.of(Names.of(volume)))));
     }
 
     /** Returns a sample task for each slot and node that the volume's name may have been expanded for. */
@@ -140,7 +141,7 @@ public record VolumeUse(View view) {
                         Stream.of(""), volume.getLocationsList().stream().map(VolumeLocation::getNodeId))
                 .toList();
         // The tasks of global services have slot 0.
-        return Stream.concat(Stream.of(0L), numbersIn(VolumeLocations.name(volume)))
+        return Stream.concat(Stream.of(0L), numbersIn(Names.of(volume)))
                 .filter(slot -> replicas == 0 || slot <= replicas)
                 .distinct()
                 .flatMap(slot -> nodeIds.stream().map(nodeId -> Task.newBuilder()
@@ -193,7 +194,7 @@ public record VolumeUse(View view) {
         return view.services().all().stream()
                 .filter(service -> !service.getId().equals(task.getServiceId()))
                 .flatMap(service -> mounts(service.getSpec().getTask()).stream())
-                .anyMatch(mount -> mount.getSource().equals(VolumeLocations.name(volume)));
+                .anyMatch(mount -> mount.getSource().equals(Names.of(volume)));
     }
 
     /** Returns whether several services use the volume's name on different nodes, each with its own data. */

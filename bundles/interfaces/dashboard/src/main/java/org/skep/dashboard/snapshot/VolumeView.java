@@ -2,9 +2,9 @@ package org.skep.dashboard.snapshot;
 
 import java.time.Instant;
 import java.util.Map;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeBackupSummary;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSummary;
 
 /** Converts a volume to the dashboard's JSON form. */
@@ -14,7 +14,7 @@ final class VolumeView {
     static Map<String, Object> of(Volume volume) {
         VolumeSummary summary = new VolumeSummary(volume);
         return Map.of(
-                "name", VolumeLocations.name(volume),
+                "name", Names.of(volume),
                 "driver", volume.getSpec().getDriver().getName(),
                 "nodes", summary.nodes(),
                 "size", summary.sizeBytes().orElse(-1L),

@@ -4,6 +4,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.shell.line.LineInput;
@@ -77,7 +78,7 @@ final class SourceBuiltin implements Builtin {
         } catch (InterruptedIOException e) {
             throw new InterruptedException();
         } catch (IOException e) {
-            throw SkepException.user("FILE_UNREADABLE", "cannot read " + file + ": " + IoReasons.of(e), "");
+            throw SkepException.user(ErrorCodes.FILE_UNREADABLE, "cannot read " + file + ": " + IoReasons.of(e), "");
         }
         return worstStatus;
     }

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StillRunning;
@@ -53,7 +54,7 @@ public final class Shell {
     private static final Logger LOG = LoggerFactory.getLogger(Shell.class);
 
     /** The error code of an operation whose thread was interrupted. */
-    private static final String INTERRUPTED = "INTERRUPTED";
+    private static final String INTERRUPTED = ErrorCodes.INTERRUPTED;
 
     /** The command that {@code --version} expands to. */
     private static final List<String> VERSION_COMMAND =

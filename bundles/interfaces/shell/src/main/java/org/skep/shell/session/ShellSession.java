@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
@@ -282,7 +283,8 @@ public final class ShellSession implements Session {
             }
             return content;
         } catch (IOException e) {
-            throw SkepException.user("FILE_UNREADABLE", "cannot read " + describe(file) + ": " + IoReasons.of(e), "");
+            throw SkepException.user(
+                    ErrorCodes.FILE_UNREADABLE, "cannot read " + describe(file) + ": " + IoReasons.of(e), "");
         }
     }
 
@@ -300,7 +302,7 @@ public final class ShellSession implements Session {
         try {
             return NamedFile.open(path);
         } catch (IOException e) {
-            throw SkepException.user("FILE_UNREADABLE", "cannot read " + path + ": " + IoReasons.of(e), "");
+            throw SkepException.user(ErrorCodes.FILE_UNREADABLE, "cannot read " + path + ": " + IoReasons.of(e), "");
         }
     }
 

@@ -19,6 +19,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
@@ -130,7 +131,10 @@ public final class ScheduledBackups {
                     TextLines.of(Files.readAllBytes(file)).stream().findFirst().orElse(""));
         } catch (IOException e) {
             throw SkepException.resource(
-                    "FILE_UNREADABLE", "cannot read the passphrase in " + file + ": " + IoReasons.of(e), "", e);
+                    ErrorCodes.FILE_UNREADABLE,
+                    "cannot read the passphrase in " + file + ": " + IoReasons.of(e),
+                    "",
+                    e);
         }
     }
 

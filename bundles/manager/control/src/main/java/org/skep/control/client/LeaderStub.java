@@ -5,6 +5,7 @@ import io.grpc.stub.BlockingClientCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.protocol.control.ControlGrpc.ControlBlockingV2Stub;
 import org.skep.protocol.control.Reference;
@@ -56,7 +57,7 @@ record LeaderStub(ControlBlockingV2Stub stub) {
 
     private static SkepException interrupted() {
         return SkepException.state(
-                "INTERRUPTED",
+                ErrorCodes.INTERRUPTED,
                 "interrupted while waiting for the leader to respond",
                 "the change may have been applied: inspect the object before you retry");
     }

@@ -101,7 +101,7 @@ public final class LocalNodeInfo {
                 .filter(node -> node.membership().state() == Swarm.State.LOCKED)
                 .isPresent()) {
             return SkepException.state(
-                    "LOCKED",
+                    ErrorCodes.LOCKED,
                     "the swarm is encrypted and needs to be unlocked before it can be used",
                     "use \"swarm unlock\"");
         }

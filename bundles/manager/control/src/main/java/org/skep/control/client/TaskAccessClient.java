@@ -13,15 +13,15 @@ import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.ExecAnswer;
 import org.skep.protocol.control.ExecCall;
 import org.skep.protocol.control.ExecMessage;
-import org.skep.protocol.revision.Requester;
-import org.skep.protocol.session.Inbox;
-import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.ProcessList;
 import org.skep.protocol.reach.ProcessQuestion;
 import org.skep.protocol.reach.Usage;
 import org.skep.protocol.reach.UsageQuestion;
+import org.skep.protocol.revision.Requester;
+import org.skep.protocol.session.Inbox;
+import org.skep.protocol.session.MessageSink;
 import org.skep.rpc.Exchange;
 import org.skep.rpc.RemoteErrors;
 

@@ -93,7 +93,7 @@ public final class PluginSwarm implements Swarm, AutoCloseable {
 
     /** The Control API reports an interrupt as an error, and the plug-in API as a checked exception. */
     private static void checkInterrupted(SkepException error) throws InterruptedException {
-        if (error.code().equals("INTERRUPTED") && Thread.interrupted()) {
+        if (error.code().equals(ErrorCodes.INTERRUPTED) && Thread.interrupted()) {
             throw new InterruptedException(error.line());
         }
     }

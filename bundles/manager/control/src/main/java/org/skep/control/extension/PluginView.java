@@ -18,11 +18,10 @@ import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.TaskInfo;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
-import org.skep.control.server.service.ServiceOperations;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.Names;
 import org.skep.protocol.Secret;
 import org.skep.protocol.Service;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.store.Capacity;
@@ -53,7 +52,7 @@ class PluginView implements SwarmView {
     @Override
     public List<ServiceInfo> services() {
         return view.services().all().stream()
-                .sorted(Comparator.comparing(ServiceOperations::name))
+                .sorted(Comparator.comparing(Names::of))
                 .map(this::toServiceInfo)
                 .toList();
     }
@@ -102,8 +101,8 @@ class PluginView implements SwarmView {
     public Map<String, String> drainFailures(String nodeId) {
         return new DrainRules(view)
                 .failedVolumes(nodeId).stream()
-                        .collect(Collectors.toUnmodifiableMap(VolumeLocations::name, volume -> volume.getMove()
-                                .getError()));
+                        .collect(Collectors.toUnmodifiableMap(
+                                Names::of, volume -> volume.getMove().getError()));
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.ErrorValues;
 import org.slf4j.Logger;
@@ -128,7 +129,7 @@ public final class PluginService<S> {
                 throw SkepException.state("PLUGIN_FAILED", "plug-in " + owner + " was stopped", "try again");
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw SkepException.state("INTERRUPTED", "interrupted while waiting for plug-in " + owner, "");
+                throw SkepException.state(ErrorCodes.INTERRUPTED, "interrupted while waiting for plug-in " + owner, "");
             }
         }
     }

@@ -5,11 +5,12 @@ import com.google.protobuf.Message;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Feature;
 import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Since;
 import org.skep.protocol.upgrade.UpgradeOrder;
@@ -49,12 +50,9 @@ public record FeatureLevelCheck(View view) {
         List<Node> olderManagers = FeatureLevel.lackedBy(view.nodes().all(), requiredLevel);
         if (!olderManagers.isEmpty()) {
             throw SkepException.state(
-                    "OLDER_MANAGERS",
+                    ErrorCodes.OLDER_MANAGERS,
                     "Skep on "
-                            + olderManagers.stream()
-                                    .map(NodeOperations::name)
-                                    .sorted()
-                                    .collect(Collectors.joining(", "))
+                            + olderManagers.stream().map(Names::of).sorted().collect(Collectors.joining(", "))
                             + " does not support " + feature + " yet",
                     "upgrade all managers first");
         }
@@ -63,7 +61,7 @@ public record FeatureLevelCheck(View view) {
                 .filter(UpgradeOrder::underWay)
                 .isPresent()) {
             throw SkepException.state(
-                    "OLDER_MANAGERS",
+                    ErrorCodes.OLDER_MANAGERS,
                     "an upgrade is in progress and may roll back to a version that does not support " + feature,
                     "wait until \"swarm upgrade\" reports that all nodes are done");
         }

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.ServiceSpecUpdater;
+import org.skep.protocol.Names;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -66,7 +66,7 @@ public final class InUseCheck {
                 .filter(service -> ServiceSpecUpdater.automaticRollbackTarget(service)
                         .filter(uses)
                         .isPresent())
-                .map(ServiceOperations::name)
+                .map(Names::of)
                 .sorted()
                 .toList();
         if (!services.isEmpty()) {

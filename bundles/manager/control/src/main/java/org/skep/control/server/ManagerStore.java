@@ -215,7 +215,7 @@ public final class ManagerStore {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw SkepException.state(
-                        "INTERRUPTED",
+                        ErrorCodes.INTERRUPTED,
                         "interrupted while the change was being written",
                         "the change may have been applied: inspect the object before you retry");
             }
@@ -256,7 +256,7 @@ public final class ManagerStore {
 
     static SkepException interrupted() {
         Thread.currentThread().interrupt();
-        return SkepException.state("INTERRUPTED", "interrupted while waiting for a leader", "");
+        return SkepException.state(ErrorCodes.INTERRUPTED, "interrupted while waiting for a leader", "");
     }
 
     static SkepException notLeader() {

@@ -10,14 +10,14 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.server.node.NodeOperations;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
-import org.skep.protocol.session.Inbox;
-import org.skep.protocol.session.MessageSink;
-import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
+import org.skep.protocol.session.Inbox;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 
 /**
  * Sends one request to many nodes, in batches and with a timeout.
@@ -62,8 +62,7 @@ public record NodeFanOut<A>(
         try {
             for (Map.Entry<Node, Inbox<FromNode>> inbox : inboxes.entrySet()) {
                 responses.put(
-                        inbox.getKey().getId(),
-                        awaitResponse(NodeOperations.name(inbox.getKey()), inbox.getValue(), deadline));
+                        inbox.getKey().getId(), awaitResponse(Names.of(inbox.getKey()), inbox.getValue(), deadline));
             }
             return responses;
         } catch (InterruptedException e) {

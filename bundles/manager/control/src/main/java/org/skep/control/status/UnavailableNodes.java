@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
@@ -32,7 +33,7 @@ public final class UnavailableNodes {
      */
     public static Optional<String> describe(Collection<Node> nodes) {
         List<String> descriptions = nodes.stream()
-                .flatMap(node -> reason(node).map(reason -> name(node) + " is " + reason).stream())
+                .flatMap(node -> reason(node).map(reason -> Names.of(node) + " is " + reason).stream())
                 .sorted()
                 .toList();
         if (descriptions.isEmpty()) {
@@ -53,10 +54,5 @@ public final class UnavailableNodes {
             case PAUSE -> Optional.of("paused");
             default -> Optional.empty();
         };
-    }
-
-    private static String name(Node node) {
-        String hostname = node.getDescription().getHostname();
-        return hostname.isEmpty() ? node.getId() : hostname;
     }
 }

@@ -1,5 +1,6 @@
 package org.skep.control.support;
 
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 
 /** Wakes threads that wait for OSGi services to become available. Thread-safe. */
@@ -49,7 +50,7 @@ public final class ChangeSignal {
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw SkepException.state("INTERRUPTED", "interrupted while waiting for a leader", "");
+            throw SkepException.state(ErrorCodes.INTERRUPTED, "interrupted while waiting for a leader", "");
         }
     }
 }

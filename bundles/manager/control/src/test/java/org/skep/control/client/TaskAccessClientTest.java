@@ -29,7 +29,6 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
-import org.skep.protocol.revision.Requester;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
@@ -40,6 +39,7 @@ import org.skep.protocol.reach.ProcessList;
 import org.skep.protocol.reach.ProcessQuestion;
 import org.skep.protocol.reach.Usage;
 import org.skep.protocol.reach.UsageList;
+import org.skep.protocol.revision.Requester;
 
 /** Tests exec, stats and top, from the user's manager to the task's node. */
 class TaskAccessClientTest {

@@ -36,6 +36,7 @@ import org.skep.protocol.Driver;
 import org.skep.protocol.IPAMConfig;
 import org.skep.protocol.JoinedContainer;
 import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.NetworkSpec;
@@ -88,7 +89,7 @@ class ObjectOperationsTest {
 
         @Test
         void anUnnamedVolumeGetsAName() {
-            assertThat(VolumeOperations.name(volumes.create(VolumeSpec.getDefaultInstance())))
+            assertThat(Names.of(volumes.create(VolumeSpec.getDefaultInstance())))
                     .matches("[0-9a-f]{64}");
             assertThat(volumes.list()).singleElement().satisfies(volume -> assertThat(
                             volume.getSpec().getAnnotations().getLabelsMap())

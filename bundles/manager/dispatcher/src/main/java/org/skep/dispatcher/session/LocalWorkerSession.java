@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.dispatcher.assignment.TaskStatusWriter;
 import org.skep.dispatcher.logbroker.LogSubscriptions;
@@ -76,7 +77,9 @@ public final class LocalWorkerSession implements WorkerSession {
             return CompletableFuture.completedStage(FilePiece.newBuilder()
                     .setData(files.get()
                             .orElseThrow(() -> SkepException.state(
-                                    "FILE_MISSING", "the manager is still starting and cannot serve files yet", ""))
+                                    ErrorCodes.FILE_MISSING,
+                                    "the manager is still starting and cannot serve files yet",
+                                    ""))
                             .read(request))
                     .build());
         } catch (SkepException e) {

@@ -8,6 +8,7 @@ import org.skep.orchestrator.Slot;
 import org.skep.orchestrator.TaskStates;
 import org.skep.orchestrator.restart.RestartRules;
 import org.skep.orchestrator.update.UpdateStates;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
@@ -50,11 +51,6 @@ record UpgradeHealth(View view, Upgrade upgrade, Consensus.Status raftStatus) {
                 .toList();
     }
 
-    static String name(Node node) {
-        String hostname = node.getDescription().getHostname();
-        return hostname.isEmpty() ? node.getId() : hostname;
-    }
-
     /**
      * Returns the reason why the node blocks the next step, if any. The node reports its upgrade status in
      * {@code next_version}, where {@code ready} is the version that the node has prepared for a restart.
@@ -66,28 +62,28 @@ record UpgradeHealth(View view, Upgrade upgrade, Consensus.Status raftStatus) {
         String problem = node.getDescription().getNextVersion().getProblem();
         if (node.getStatus().getState() == NodeStatus.State.DOWN) {
             return restarting
-                    ? Optional.of(name(node) + " has been down since its restart was requested")
+                    ? Optional.of(Names.of(node) + " has been down since its restart was requested")
                     : Optional.empty();
         }
         if (!upgraded && !problem.isEmpty()) {
-            return Optional.of(name(node) + ": " + problem);
+            return Optional.of(Names.of(node) + ": " + problem);
         }
         if (!upgraded && restarting) {
-            return Optional.of(name(node) + " has not restarted with " + targetVersion + " yet");
+            return Optional.of(Names.of(node) + " has not restarted with " + targetVersion + " yet");
         }
         if (node.getStatus().getState() != NodeStatus.State.READY) {
-            return Optional.of(name(node) + " has not connected yet");
+            return Optional.of(Names.of(node) + " has not connected yet");
         }
         if (!upgraded && !node.getDescription().getNextVersion().getReady().equals(targetVersion)) {
-            return Optional.of(name(node) + " does not have " + targetVersion + " yet");
+            return Optional.of(Names.of(node) + " does not have " + targetVersion + " yet");
         }
         if (upgraded && node.getDescription().getNextVersion().getStarting()) {
-            return Optional.of(name(node) + " is not ready in " + targetVersion + " yet");
+            return Optional.of(Names.of(node) + " is not ready in " + targetVersion + " yet");
         }
         boolean restartRequested =
                 restarting || upgraded && upgrade.getStoppingList().contains(node.getId());
         return restartRequested && node.getRole() == NodeRole.NODE_ROLE_MANAGER && !isActiveManager(node.getId())
-                ? Optional.of(name(node) + " has not rejoined the quorum yet")
+                ? Optional.of(Names.of(node) + " has not rejoined the quorum yet")
                 : Optional.empty();
     }
 
@@ -111,7 +107,7 @@ record UpgradeHealth(View view, Upgrade upgrade, Consensus.Status raftStatus) {
                 || otherManagers.reachable() == otherManagers.voters();
         return node.getRole() != NodeRole.NODE_ROLE_MANAGER || canRestart
                 ? Optional.empty()
-                : Optional.of(name(node) + " cannot restart because only " + otherManagers.reachable() + " of "
+                : Optional.of(Names.of(node) + " cannot restart because only " + otherManagers.reachable() + " of "
                         + otherManagers.voters() + " other managers can be reached");
     }
 

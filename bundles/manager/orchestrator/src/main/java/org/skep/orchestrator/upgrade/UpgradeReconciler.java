@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Times;
 import org.skep.protocol.upgrade.Upgrade;
@@ -150,7 +151,7 @@ final class UpgradeReconciler implements Reconciler {
         LOG.info(
                 "Restarting nodes with version {}: {}",
                 upgrade.getTo().getVersion(),
-                nodesToRestart.stream().map(UpgradeHealth::name).toList());
+                nodesToRestart.stream().map(Names::of).toList());
         updateUpgrade(upgrade, changed -> {
             if (upgrade.getSteps() == 0) {
                 changed.clearLacking().addAllLacking(UpgradeHealth.degradedServices(view));

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeStatus;
@@ -65,8 +66,8 @@ public final class DataPlacement {
     public Decision decide(Task task, TaskRequirements requirements) {
         Optional<Volume> held = use.findHold(task);
         if (held.isPresent()) {
-            return new Held("waiting for the " + held.get().getLock().getOperation() + " of volume "
-                    + VolumeLocations.name(held.get()));
+            return new Held(
+                    "waiting for the " + held.get().getLock().getOperation() + " of volume " + Names.of(held.get()));
         }
         if (!task.getNodeId().isEmpty()) {
             return new Anywhere();
@@ -120,7 +121,7 @@ public final class DataPlacement {
     }
 
     private Decision awaitSearch(Volume volume) {
-        String name = VolumeLocations.name(volume);
+        String name = Names.of(volume);
         return view.nodes().all().stream()
                 .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN)
                 .map(Node::getDescription)
@@ -189,7 +190,7 @@ public final class DataPlacement {
             return new Blocked(
                     "the volumes are on different nodes: "
                             + needed.stream()
-                                    .map(volume -> VolumeLocations.name(volume) + " on "
+                                    .map(volume -> Names.of(volume) + " on "
                                             + VolumeLocations.nodeName(candidates(volume, previousNodeId)
                                                     .get(0)))
                                     .collect(Collectors.joining(", "))
@@ -200,7 +201,7 @@ public final class DataPlacement {
                 .filter(location -> mayMeetConstraints(location, requirements))
                 .toList();
         if (hasSeparateData(allowed)) {
-            String name = VolumeLocations.name(first);
+            String name = Names.of(first);
             return new Blocked(
                     "volume " + name + " has separate data on nodes "
                             + allowed.stream()
@@ -268,7 +269,7 @@ public final class DataPlacement {
     }
 
     private String explain(Volume volume, VolumeLocation location, TaskRequirements requirements) {
-        String name = VolumeLocations.name(volume);
+        String name = Names.of(volume);
         String where = "the data of volume " + name + " is on node " + VolumeLocations.nodeName(location);
         RecoveryAdvice advice = new RecoveryAdvice(volume);
         Optional<NodeInfo> info = index.get(location.getNodeId());
@@ -299,9 +300,7 @@ public final class DataPlacement {
     /** Returns the names of the volumes that the assigned task's node must not replace with empty volumes. */
     public static List<String> requiredVolumes(Task task, View view) {
         return new VolumeUse(view)
-                .neededVolumes(task, task.getNodeId()).stream()
-                        .map(VolumeLocations::name)
-                        .toList();
+                .neededVolumes(task, task.getNodeId()).stream().map(Names::of).toList();
     }
 
     /** Returns the warning for an assigned task whose node lacks data that the slot used before; empty for none. */
@@ -316,7 +315,7 @@ public final class DataPlacement {
     }
 
     private static Optional<String> warning(Volume volume, Task task) {
-        String name = VolumeLocations.name(volume);
+        String name = Names.of(volume);
         String without = "started without the data of volume " + name + ", which ";
         Optional<VolumeLocation> here = VolumeLocations.find(volume, task.getNodeId());
         if (!VolumeLocations.isCurrentOn(volume, task.getNodeId())) {

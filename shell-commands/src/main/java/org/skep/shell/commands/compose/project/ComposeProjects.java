@@ -15,6 +15,7 @@ import org.skep.api.command.Session;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
+import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
@@ -121,7 +122,7 @@ public record ComposeProjects(
         for (Volume volume : volumes(project)) {
             for (VolumeLocation copy : volume.getLocationsList()) {
                 if (!ownNodes.contains("node.id==" + copy.getNodeId())) {
-                    String name = VolumeLocations.name(volume);
+                    String name = Names.of(volume);
                     throw SkepException.state(
                             ErrorCodes.IN_USE,
                             "cannot remove the volumes of " + project + ": volume " + name + " has data on node "
@@ -146,7 +147,7 @@ public record ComposeProjects(
         // project's volumes have data only on the node that runs the project.
         Predicate<String> mentionsThisNode = Pattern.compile("(?<![\\w.-])" + Pattern.quote(hostname) + "(?![\\w-])")
                 .asPredicate();
-        return Outcome.each(volumes(project).stream().map(VolumeLocations::name).toList(), volume -> {
+        return Outcome.each(volumes(project).stream().map(Names::of).toList(), volume -> {
             new VolumeRemover(control, session).remove(volume, mentionsThisNode);
             return Outcome.text("Removing volume " + volume);
         });

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 
 /**
@@ -18,21 +19,16 @@ public record RestartDependents(List<Service> all) {
     /** Returns the given services and their transitive dependents. */
     public List<Service> withDependents(List<Service> restarted) {
         List<Service> result = new ArrayList<>(restarted);
-        Set<String> names =
-                restarted.stream().map(RestartDependents::name).collect(Collectors.toCollection(HashSet::new));
+        Set<String> names = restarted.stream().map(Names::of).collect(Collectors.toCollection(HashSet::new));
         for (int i = 0; i < result.size(); i++) {
-            String dependencyName = name(result.get(i));
+            String dependencyName = Names.of(result.get(i));
             all.stream()
                     .filter(service -> service.getSpec().getDependsOnList().stream()
                             .anyMatch(dependency -> dependency.getRestart()
                                     && dependency.getService().equals(dependencyName)))
-                    .filter(service -> names.add(name(service)))
+                    .filter(service -> names.add(Names.of(service)))
                     .forEach(result::add);
         }
         return result;
-    }
-
-    private static String name(Service service) {
-        return service.getSpec().getAnnotations().getName();
     }
 }

@@ -19,12 +19,12 @@ import org.skep.docker.json.Tree;
 import org.skep.http.Connection;
 import org.skep.http.Exchange;
 import org.skep.http.client.AnswerHead;
-import org.skep.protocol.revision.Requester;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.WindowSize;
+import org.skep.protocol.revision.Requester;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

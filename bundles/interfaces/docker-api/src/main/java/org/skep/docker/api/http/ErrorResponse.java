@@ -38,7 +38,7 @@ public record ErrorResponse(int status, String message, boolean json) {
             Map.entry("ALREADY_IN_SWARM", new Rule(503, "")),
             Map.entry("FORCE_REQUIRED", new Rule(503, "--force")),
             Map.entry("JOIN_PENDING", new Rule(503, "")),
-            Map.entry("LOCKED", new Rule(503, "")),
+            Map.entry(ErrorCodes.LOCKED, new Rule(503, "")),
             Map.entry("INVALID_UNLOCK_KEY", new Rule(401, "invalid key")),
             Map.entry("NOT_LOCKED", new Rule(409, "swarm is not locked")),
             Map.entry(ErrorCodes.NO_LEADER, new Rule(503, "")),
@@ -47,7 +47,7 @@ public record ErrorResponse(int status, String message, boolean json) {
             Map.entry(ErrorCodes.IN_USE_BRIEFLY, new Rule(400, "")),
             Map.entry("LAST_MANAGER", new Rule(400, "attempting to demote the last manager of the swarm")),
             Map.entry("QUORUM_LOSS", new Rule(400, "this would result in a loss of quorum")),
-            Map.entry("NODE_DOWN", new Rule(400, "")),
+            Map.entry(ErrorCodes.NODE_DOWN, new Rule(400, "")),
             Map.entry("NODE_NOT_DOWN", new Rule(400, "is not down")),
             Map.entry("NODE_IS_MANAGER", new Rule(400, "")),
             Map.entry("NO_PREVIOUS_SPEC", new Rule(400, "does not have a previous spec")),
@@ -61,7 +61,7 @@ public record ErrorResponse(int status, String message, boolean json) {
     private static final Map<String, String> EXACT_MESSAGES = Map.of(
             "ALREADY_IN_SWARM",
             "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.",
-            "LOCKED",
+            ErrorCodes.LOCKED,
             "Swarm is encrypted and needs to be unlocked before it can be used."
                     + " Please use \"docker swarm unlock\" to unlock it.");
 

@@ -27,6 +27,7 @@ import org.skep.docker.json.JsonValue;
 import org.skep.docker.json.NetworkMembers;
 import org.skep.docker.json.NetworkTree;
 import org.skep.docker.json.Tree;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.Task;
@@ -94,7 +95,7 @@ public record NetworkEndpoints(
 
     private static boolean matches(Filters filters, Network network, Set<String> usedIds) {
         return filters.matchesRegex("id", network.getId())
-                && filters.matchesRegex("name", name(network))
+                && filters.matchesRegex("name", Names.of(network))
                 && filters.matchesAny("driver", NetworkTree.driver(network)::equals)
                 && filters.matchesKeyword("scope", List.of(SWARM, "global", LOCAL), NetworkTree.scope(network))
                 && filters.matchesKeyword("type", List.of("custom", "builtin"), "custom")
@@ -116,10 +117,6 @@ public record NetworkEndpoints(
      */
     private static Set<String> ids(List<Network> networks) {
         return networks.stream().map(Network::getId).collect(Collectors.toSet());
-    }
-
-    private static String name(Network network) {
-        return network.getSpec().getAnnotations().getName();
     }
 
     private void inspect(ApiCall call) throws IOException {
@@ -163,7 +160,7 @@ public record NetworkEndpoints(
         }
         try {
             Network network = control.networks().get(reference);
-            boolean exact = reference.equals(network.getId()) || reference.equals(name(network));
+            boolean exact = reference.equals(network.getId()) || reference.equals(Names.of(network));
             boolean matches = scope.equals(SWARM)
                     || !NetworkTree.builtin(network)
                             && (exact
@@ -228,7 +225,7 @@ public record NetworkEndpoints(
     private boolean hasStaleContainer(Network network) {
         return control.nodes().get(SELF).getDescription().getNetworking().getContainersList().stream()
                 .filter(container -> container.containsNetworks(network.getId()))
-                .anyMatch(container -> !isConnected(container.getId(), name(network)));
+                .anyMatch(container -> !isConnected(container.getId(), Names.of(network)));
     }
 
     private boolean isConnected(String container, String network) {
@@ -251,7 +248,7 @@ public record NetworkEndpoints(
                         && !network.getSpec().getIngress()
                         && pruneFilter.test(network.getSpec().getAnnotations().getLabelsMap(), created)
                         && RemovalRetry.removeUnused(() -> control.networks().remove(network.getId()))) {
-                    removed.add(name(network));
+                    removed.add(Names.of(network));
                 }
             }
         }

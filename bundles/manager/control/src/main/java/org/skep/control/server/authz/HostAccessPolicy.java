@@ -10,12 +10,11 @@ import org.skep.api.network.PredefinedNetworks;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
 import org.skep.control.server.ErrorValues;
-import org.skep.control.server.network.NetworkOperations;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.PreStartStep;
@@ -138,11 +137,11 @@ public record HostAccessPolicy(View view) {
                 .or(() -> spec.getNetworksList().stream()
                         .flatMap(attachment -> view.networks().get(attachment.getTarget()).stream())
                         .filter(HostAccessPolicy::isHostNetwork)
-                        .map(network -> "host networking (network " + NetworkOperations.name(network) + ")")
+                        .map(network -> "host networking (network " + Names.of(network) + ")")
                         .findFirst())
                 .or(() -> nodes.get()
                         .filter(HostAccessPolicy::hasProcessRuntime)
-                        .map(node -> "a host process on node " + NodeOperations.name(node))
+                        .map(node -> "a host process on node " + Names.of(node))
                         .findFirst());
     }
 
@@ -160,7 +159,7 @@ public record HostAccessPolicy(View view) {
         Stream<Volume> matchingVolumes = templateIndex < 0
                 ? view.volumes().named(source).stream()
                 : view.volumes().all().stream()
-                        .filter(volume -> VolumeOperations.name(volume).startsWith(source.substring(0, templateIndex)));
+                        .filter(volume -> Names.of(volume).startsWith(source.substring(0, templateIndex)));
         boolean exposesHost = isHostVolume(mount.getVolumeOptions().getDriverConfig())
                 || matchingVolumes.anyMatch(
                         volume -> isHostVolume(volume.getSpec().getDriver()));

@@ -3,10 +3,9 @@ package org.skep.control.server.authz;
 import com.google.protobuf.Message;
 import java.util.Optional;
 import org.skep.control.access.Principal;
-import org.skep.control.server.network.NetworkOperations;
-import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Config;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.Secret;
@@ -33,12 +32,12 @@ public record OperatorTransaction(Transaction tx, Principal caller) implements T
             policy.checkService(caller, Service.getDefaultInstance(), service);
         } else if (object instanceof Volume volume && policy.restrictsOperators()) {
             HostAccessPolicy.checkVolume(
-                    caller, VolumeOperations.name(volume), volume.getSpec().getDriver());
-            policy.checkVolumeUse(caller, VolumeOperations.name(volume));
+                    caller, Names.of(volume), volume.getSpec().getDriver());
+            policy.checkVolumeUse(caller, Names.of(volume));
         } else if (object instanceof Network network && policy.restrictsOperators()) {
             HostAccessPolicy.checkNetwork(
                     caller,
-                    NetworkOperations.name(network),
+                    Names.of(network),
                     network.getSpec().getDriverConfig().getName());
         }
         tx.create(object);
@@ -51,7 +50,7 @@ public record OperatorTransaction(Transaction tx, Principal caller) implements T
             tx.services().get(service.getId()).ifPresent(before -> policy.checkService(caller, before, service));
         } else if (object instanceof Volume volume
                 && !tx.volumes().get(volume.getId()).equals(Optional.of(volume))) {
-            policy.checkVolumeUse(caller, VolumeOperations.name(volume));
+            policy.checkVolumeUse(caller, Names.of(volume));
         }
         tx.update(object);
     }

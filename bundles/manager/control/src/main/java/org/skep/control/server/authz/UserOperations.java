@@ -17,12 +17,12 @@ import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeFanOut;
 import org.skep.control.server.cluster.ClusterOperations;
 import org.skep.control.server.exec.TaskAccessOperations;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.pki.UserCertificates;
 import org.skep.protocol.AccessFiles;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.access.AccessAnswer;
@@ -142,10 +142,9 @@ public record UserOperations(ManagerStore store, TaskAccessOperations taskAccess
         List<Node> reachable = new ArrayList<>();
         for (Node node : view.nodes().all()) {
             if (node.getDescription().getFeatureLevel() < FeatureLevel.ACCESS_CONTROL) {
-                warnings.add("node " + NodeOperations.name(node)
-                        + " has only local users: it does not run this version of Skep");
+                warnings.add("node " + Names.of(node) + " has only local users: it does not run this version of Skep");
             } else if (node.getStatus().getState() == NodeStatus.State.DOWN) {
-                warnings.add(pendingWarning("node " + NodeOperations.name(node) + " is down"));
+                warnings.add(pendingWarning("node " + Names.of(node) + " is down"));
             } else {
                 reachable.add(node);
             }

@@ -8,8 +8,8 @@ import org.skep.api.SkepException;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
 import org.skep.control.server.volume.VolumeOperations;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.volume.VolumeSnapshotRequest;
 import org.skep.store.View;
@@ -31,7 +31,7 @@ record VolumeRequestCheck(View view, Principal caller) {
             return;
         }
         Volume volume = VolumeOperations.find(view, (String) request.getField(field));
-        String name = VolumeLocations.name(volume);
+        String name = Names.of(volume);
         if (request instanceof RemoveVolumeRequest) {
             // A prune skips a volume that is in use, but fails for any other error.
             policy.findPrivilegedUser(List.of(VolumeNamePattern.exactly(name))).ifPresent(service -> {

@@ -31,6 +31,7 @@ import org.skep.control.server.stack.StackOperations;
 import org.skep.control.server.volume.VolumeMountValidator;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -165,7 +166,7 @@ public final class BackupOperations {
         ServiceSpec.Builder named = ContentKind.withoutVersionIds(spec).toBuilder();
         named.getTaskBuilder().getNetworksBuilderList().forEach(network -> backup.networks()
                 .get(network.getTarget())
-                .map(NetworkOperations::name)
+                .map(Names::of)
                 .ifPresent(network::setTarget));
         return named.build();
     }

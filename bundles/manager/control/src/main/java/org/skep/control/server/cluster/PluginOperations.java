@@ -82,7 +82,8 @@ public final class PluginOperations {
             return file;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw SkepException.state("INTERRUPTED", "interrupted while the file was copied", "nothing has changed");
+            throw SkepException.state(
+                    ErrorCodes.INTERRUPTED, "interrupted while the file was copied", "nothing has changed");
         }
     }
 

@@ -118,7 +118,8 @@ public final class UpgradeOperations {
 
     private static SkepException interrupted() {
         Thread.currentThread().interrupt();
-        return SkepException.state("INTERRUPTED", "interrupted while the archive was copied", "nothing has changed");
+        return SkepException.state(
+                ErrorCodes.INTERRUPTED, "interrupted while the archive was copied", "nothing has changed");
     }
 
     Upgrade begin(Release target) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.skep.control.server.ReferenceResolver;
-import org.skep.control.server.service.ServiceOperations;
+import org.skep.protocol.Names;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.control.Content;
 import org.skep.store.View;
@@ -88,7 +88,7 @@ public record ContentReader<T extends Message>(ContentKind<T> kind, View view) {
                 .filter(service -> Stream.of(service.getSpec(), service.getRetainedSpec())
                         .flatMap(spec -> referencedVersionIds(spec.getTask()))
                         .anyMatch(versionId))
-                .map(ServiceOperations::name)
+                .map(Names::of)
                 .sorted()
                 .toList();
     }

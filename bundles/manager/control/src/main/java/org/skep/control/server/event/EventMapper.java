@@ -9,13 +9,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.skep.control.Events.Event;
-import org.skep.control.server.node.NodeOperations;
-import org.skep.control.server.service.ServiceOperations;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.ContentVersion;
 import org.skep.protocol.Meta;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
@@ -124,7 +123,7 @@ final class EventMapper {
     }
 
     private void node(Node node) {
-        setName(NodeOperations.name(node));
+        setName(Names.of(node));
         if (change.before() instanceof Node old && change.after() != null) {
             recordIfChanged(
                     "state",
@@ -144,7 +143,7 @@ final class EventMapper {
     }
 
     private void service(Service service) {
-        setName(ServiceOperations.name(service));
+        setName(Names.of(service));
         if (change.before() instanceof Service old && change.after() != null) {
             recordIfChanged("replicas", replicas(old.getSpec()), replicas(service.getSpec()));
             recordIfChanged("image", image(old.getSpec()), image(service.getSpec()));

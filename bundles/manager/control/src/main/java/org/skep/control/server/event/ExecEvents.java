@@ -10,8 +10,8 @@ import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
-import org.skep.protocol.revision.Requester;
 import org.skep.protocol.reach.ExecStart;
+import org.skep.protocol.revision.Requester;
 
 /** Creates the start and end events of a command that a user runs in a task. */
 public record ExecEvents(Task task, ExecStart command, Requester by) {

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.skep.control.Events.Event;
 import org.skep.control.server.node.ManagerStatusFiller;
-import org.skep.control.server.node.NodeOperations;
+import org.skep.protocol.Names;
 import org.skep.protocol.RaftMemberStatus.Reachability;
 import org.skep.store.Consensus;
 import org.skep.store.View;
@@ -39,9 +39,7 @@ final class ManagerEventMapper {
             recordIfChanged(attributes, "leader", String.valueOf(before.leader()), String.valueOf(after.leader()));
             recordIfChanged(attributes, "reachability", before.reachability(), after.reachability());
             if (!attributes.isEmpty()) {
-                attributes.put(
-                        "name",
-                        view.nodes().get(nodeId).map(NodeOperations::name).orElse(nodeId));
+                attributes.put("name", view.nodes().get(nodeId).map(Names::of).orElse(nodeId));
                 events.add(new Event(now, "node", "update", nodeId, attributes));
             }
         }

@@ -17,9 +17,9 @@ import org.skep.control.server.GrpcResponses;
 import org.skep.protocol.control.ExecAnswer;
 import org.skep.protocol.control.ExecCall;
 import org.skep.protocol.control.ExecMessage;
-import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
+import org.skep.protocol.session.MessageSink;
 import org.skep.rpc.Exchange;
 
 /** Serves exec calls. Each command has its own thread, which ends with the command. */

@@ -25,18 +25,14 @@ import org.skep.control.server.authz.HostAccessPolicy;
 import org.skep.control.server.event.EventRecorder;
 import org.skep.control.server.event.ExecEvents;
 import org.skep.control.server.network.NetworkConnectivityCheck;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.control.server.service.TaskOperations;
 import org.skep.control.server.service.TaskOrder;
+import org.skep.protocol.Names;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.NetworkPathList;
-import org.skep.protocol.revision.Requester;
-import org.skep.protocol.session.Inbox;
-import org.skep.protocol.session.MessageSink;
-import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
 import org.skep.protocol.reach.ExecStart;
@@ -48,6 +44,10 @@ import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.reach.Usage;
 import org.skep.protocol.reach.UsageList;
 import org.skep.protocol.reach.UsageQuestion;
+import org.skep.protocol.revision.Requester;
+import org.skep.protocol.session.Inbox;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.View;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -200,10 +200,7 @@ public final class TaskAccessOperations {
                 .setTaskId(task.getId())
                 .setTaskName(TaskNames.of(task))
                 .setNodeId(task.getNodeId())
-                .setHostname(view.nodes()
-                        .get(task.getNodeId())
-                        .map(NodeOperations::name)
-                        .orElse(""))
+                .setHostname(view.nodes().get(task.getNodeId()).map(Names::of).orElse(""))
                 .build();
     }
 

@@ -5,11 +5,11 @@ import org.skep.api.SkepException;
 import org.skep.control.server.NodeFanOut;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
-import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.Problem;
 import org.skep.protocol.reach.ProcessList;
 import org.skep.protocol.reach.ProcessQuestion;
 import org.skep.protocol.reach.ReachRequest;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.View;
 
 /** Requests the process list of a running task from its node. */

@@ -15,11 +15,11 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.service.JobRuns;
 import org.skep.control.server.service.ManagedScaling;
-import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Meta;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -229,7 +229,7 @@ public record PluginCommitter(ManagerStore store, ServiceWriter services, Plugin
         Service before = tx.services().get(id).orElseThrow(() -> ControlErrors.notFound("service", id));
         write.accept(before);
         if (!tx.services().get(id).orElseThrow().equals(before)) {
-            changes.add(new ServiceChange(ServiceOperations.name(before), description));
+            changes.add(new ServiceChange(Names.of(before), description));
         }
     }
 

@@ -4,8 +4,8 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.LogSelector;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
@@ -45,8 +45,7 @@ final class DownNodeLogWarner implements Consumer<Changes> {
             downNodeIds.remove(node.getId());
         } else if (downNodeIds.add(node.getId())
                 && tasks(view).anyMatch(task -> task.getNodeId().equals(node.getId()) && mayBeLogging(task))) {
-            warnings.accept(
-                    "node " + NodeOperations.name(node) + " (" + node.getId() + ") is down: its logs are missing");
+            warnings.accept("node " + Names.of(node) + " (" + node.getId() + ") is down: its logs are missing");
         }
     }
 

@@ -8,6 +8,7 @@ import org.skep.api.network.PredefinedNetworks;
 import org.skep.control.server.ControlErrors;
 import org.skep.control.server.ErrorValues;
 import org.skep.protocol.HttpRoutes;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.ServiceSpec;
@@ -21,10 +22,9 @@ public final class NetworkAttachmentValidator {
     public static void check(NetworkAttachmentConfig attachment, Network network, ServiceSpec service) {
         if (network.getSpec().getIngress()) {
             throw invalid(
-                    "service cannot be attached to the ingress network " + NetworkOperations.name(network),
-                    "publish a port instead");
+                    "service cannot be attached to the ingress network " + Names.of(network), "publish a port instead");
         }
-        String name = NetworkOperations.name(network);
+        String name = Names.of(network);
         boolean exclusive = name.equals(PredefinedNetworks.HOST) || name.equals(PredefinedNetworks.NONE);
         if (exclusive && HttpRoutes.hasTargetPort(service.getAnnotations())) {
             throw invalid(
@@ -34,7 +34,7 @@ public final class NetworkAttachmentValidator {
         if (network.getPendingDelete()) {
             throw SkepException.state(
                     ErrorCodes.IN_USE_BRIEFLY,
-                    "network " + NetworkOperations.name(network) + " is being removed",
+                    "network " + Names.of(network) + " is being removed",
                     "try again after the last task on the network has stopped");
         }
         if (attachment.getAddressesCount() > 0) {
@@ -62,12 +62,11 @@ public final class NetworkAttachmentValidator {
     private static void checkBridge(Network network) {
         if (!network.getSpec().getDriverConfig().getName().equals(PredefinedNetworks.BRIDGE)) {
             throw ControlErrors.notSupported(
-                    "a static address on network " + NetworkOperations.name(network),
-                    "use an overlay or bridge network");
+                    "a static address on network " + Names.of(network), "use an overlay or bridge network");
         }
         if (network.getSpec().getIpam().getConfigsCount() == 0) {
             throw invalid(
-                    "a static address requires a subnet, and network " + NetworkOperations.name(network) + " has none",
+                    "a static address requires a subnet, and network " + Names.of(network) + " has none",
                     "create the network with --subnet");
         }
     }
@@ -83,7 +82,7 @@ public final class NetworkAttachmentValidator {
                         .flatMap(subnet -> Cidr.parse(subnet).stream())
                         .noneMatch(subnet -> subnet.contains(address))) {
             throw invalid(
-                    "address " + text + " is not in network " + NetworkOperations.name(network),
+                    "address " + text + " is not in network " + Names.of(network),
                     "an address in " + String.join(" or ", subnets));
         }
     }

@@ -6,9 +6,9 @@ import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkOptions;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.AttachableNetwork;
 import org.skep.protocol.IPAMConfig;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.store.View;
@@ -23,7 +23,7 @@ final class NetworkConflictCheck {
             findIngress(view).ifPresent(present -> {
                 throw SkepException.state(
                         "INGRESS_PRESENT",
-                        "the swarm already has an ingress network: " + NetworkOperations.name(present),
+                        "the swarm already has an ingress network: " + Names.of(present),
                         "remove it first");
             });
         }
@@ -74,7 +74,7 @@ final class NetworkConflictCheck {
                 .ifPresent(other -> {
                     throw SkepException.state(
                             "VXLAN_ID_CONFLICT",
-                            "VXLAN ID " + vxlanId + " is already in use by network " + NetworkOperations.name(other),
+                            "VXLAN ID " + vxlanId + " is already in use by network " + Names.of(other),
                             "omit the ID to have one allocated");
                 });
     }
@@ -88,7 +88,7 @@ final class NetworkConflictCheck {
                         .isEmpty())) {
             throw SkepException.state(
                     "NO_ENCRYPTION",
-                    "no node can encrypt network " + NetworkOperations.name(requested) + ": none has WireGuard",
+                    "no node can encrypt network " + Names.of(requested) + ": none has WireGuard",
                     "\"node inspect --pretty NODE\" shows the missing requirements");
         }
     }
@@ -114,7 +114,7 @@ final class NetworkConflictCheck {
                     .filter(existing -> overlap(existing, subnet))
                     .findFirst()
                     .ifPresent(existing -> {
-                        throw conflict(subnet, existing + " of network " + NetworkOperations.name(other));
+                        throw conflict(subnet, existing + " of network " + Names.of(other));
                     });
         }
     }
@@ -130,7 +130,7 @@ final class NetworkConflictCheck {
                     .filter(existing -> overlap(existing, subnet))
                     .findFirst()
                     .ifPresent(existing -> {
-                        throw conflict(subnet, existing + ", which host " + NodeOperations.name(node) + " uses");
+                        throw conflict(subnet, existing + ", which host " + Names.of(node) + " uses");
                     });
         }
     }

@@ -9,15 +9,15 @@ import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.control.server.NodeFanOut;
 import org.skep.control.server.ReferenceResolver;
-import org.skep.control.server.node.NodeOperations;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
-import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.NetworkPath;
 import org.skep.protocol.reach.PathAnswer;
 import org.skep.protocol.reach.PathQuestion;
 import org.skep.protocol.reach.ReachRequest;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.View;
 
 /**
@@ -36,19 +36,18 @@ public final class NetworkConnectivityCheck {
 
     /** Returns one path for each ordered pair of hosts. */
     public List<NetworkPath> run(String reference) {
-        Network network = ReferenceResolver.resolve("network", reference, view.networks(), NetworkOperations::name);
+        Network network = ReferenceResolver.resolve("network", reference, view.networks(), Names::of);
         if (!network.getSpansSwarm()) {
             throw SkepException.state(
                     "NETWORK_OF_EACH_HOST",
-                    "network " + NetworkOperations.name(network)
-                            + " is local to each host, so there are no paths to check",
+                    "network " + Names.of(network) + " is local to each host, so there are no paths to check",
                     "\"network ls --filter scope=swarm\" lists the swarm-scoped networks");
         }
         List<Node> hosts = view.nodes().all().stream()
                 .filter(node -> node.getAttachmentsList().stream()
                         .anyMatch(attachment -> attachment.getNetwork().getId().equals(network.getId())
                                 && attachment.getAddressesCount() > 0))
-                .sorted(Comparator.comparing(NodeOperations::name))
+                .sorted(Comparator.comparing(Names::of))
                 .toList();
         PathQuestion request = PathQuestion.newBuilder()
                 .setNetworkId(network.getId())
@@ -110,7 +109,7 @@ public final class NetworkConnectivityCheck {
         return NetworkPath.newBuilder()
                 .setTrouble(
                         response.getProblem().isEmpty()
-                                ? NodeOperations.name(from) + " did not check this path in time"
+                                ? Names.of(from) + " did not check this path in time"
                                 : response.getProblem())
                 .build();
     }

@@ -17,6 +17,7 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.ReferenceResolver;
 import org.skep.protocol.Ids;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.control.ControlGrpc;
@@ -38,10 +39,6 @@ public final class NetworkOperations {
         this.drivers = drivers;
     }
 
-    public static String name(Network network) {
-        return network.getSpec().getAnnotations().getName();
-    }
-
     public void register(MethodBindings api) {
         api.addList(ControlGrpc.getListNetworksMethod(), call -> list(), part -> NetworkList.newBuilder()
                 .addAllNetworks(part)
@@ -53,12 +50,12 @@ public final class NetworkOperations {
 
     public List<Network> list() {
         return store.view().networks().all().stream()
-                .sorted(Comparator.comparing(NetworkOperations::name))
+                .sorted(Comparator.comparing(Names::of))
                 .toList();
     }
 
     public Network get(String reference) {
-        return ReferenceResolver.resolve("network", reference, store.view().networks(), NetworkOperations::name);
+        return ReferenceResolver.resolve("network", reference, store.view().networks(), Names::of);
     }
 
     public Network create(NetworkSpec spec) {
@@ -89,8 +86,8 @@ public final class NetworkOperations {
     }
 
     public static void add(Transaction tx, Network network) {
-        if (tx.networks().named(name(network)).isPresent()) {
-            throw ControlErrors.nameConflict("network", name(network));
+        if (tx.networks().named(Names.of(network)).isPresent()) {
+            throw ControlErrors.nameConflict("network", Names.of(network));
         }
         NetworkConflictCheck.check(network, tx);
         if (network.getSpansSwarm()) {
@@ -112,10 +109,12 @@ public final class NetworkOperations {
 
     public void remove(String reference) {
         store.update(tx -> {
-            Network network = ReferenceResolver.resolve("network", reference, tx.networks(), NetworkOperations::name);
+            Network network = ReferenceResolver.resolve("network", reference, tx.networks(), Names::of);
             if (network.getSpec().getAnnotations().getLabelsMap().containsKey(PredefinedNetworks.LABEL)) {
                 throw SkepException.state(
-                        "PREDEFINED_NETWORK", "network " + name(network) + " is predefined and cannot be removed", "");
+                        "PREDEFINED_NETWORK",
+                        "network " + Names.of(network) + " is predefined and cannot be removed",
+                        "");
             }
             checkUnused(tx, network);
             tx.delete(Kind.NETWORK, network.getId());
@@ -133,9 +132,10 @@ public final class NetworkOperations {
 
     private static void checkUnused(Transaction tx, Network network) {
         NetworkUsage usage = new NetworkUsage(network, tx);
-        InUseCheck.check("network", name(network), usage.services(), usage.tasks(task -> !InUseCheck.isStopping(task)));
-        InUseCheck.checkRollbackTargets("network", name(network), tx, usage::isUsedBy);
-        InUseCheck.check("network", name(network), "container", usage.containers());
-        InUseCheck.checkStoppingTasks("network", name(network), usage.tasks(InUseCheck::isStopping));
+        InUseCheck.check(
+                "network", Names.of(network), usage.services(), usage.tasks(task -> !InUseCheck.isStopping(task)));
+        InUseCheck.checkRollbackTargets("network", Names.of(network), tx, usage::isUsedBy);
+        InUseCheck.check("network", Names.of(network), "container", usage.containers());
+        InUseCheck.checkStoppingTasks("network", Names.of(network), usage.tasks(InUseCheck::isStopping));
     }
 }

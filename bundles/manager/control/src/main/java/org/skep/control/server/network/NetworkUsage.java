@@ -3,8 +3,8 @@ package org.skep.control.server.network;
 import java.util.List;
 import java.util.function.Predicate;
 import org.skep.control.server.InUseCheck;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.HttpRoutes;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.NodeStatus;
@@ -60,7 +60,7 @@ public record NetworkUsage(Network network, View view) {
                 .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN)
                 .flatMap(node -> node.getDescription().getNetworking().getContainersList().stream()
                         .filter(container -> container.containsNetworks(network.getId()))
-                        .map(container -> container.getName() + " on " + NodeOperations.name(node)))
+                        .map(container -> container.getName() + " on " + Names.of(node)))
                 .sorted()
                 .toList();
     }

@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Nodes;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.store.Consensus;
@@ -36,7 +38,7 @@ record LastCopyCheck(View view, Optional<Consensus.Status> status, List<ManagerC
         }
         // Report first the problems that --force does not override.
         new RoleChangeValidator(view, status).check(node, NodeRole.NODE_ROLE_WORKER);
-        String name = NodeOperations.name(node);
+        String name = Names.of(node);
         throw SkepException.state(
                 Nodes.LAST_COPY,
                 "node " + name + " cannot stop being a manager: no other reachable manager has "
@@ -60,7 +62,7 @@ record LastCopyCheck(View view, Optional<Consensus.Status> status, List<ManagerC
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw SkepException.state("INTERRUPTED", "the demotion was interrupted", "try again");
+            throw SkepException.state(ErrorCodes.INTERRUPTED, "the demotion was interrupted", "try again");
         }
         return lost;
     }

@@ -23,6 +23,7 @@ import org.skep.control.server.MethodBindings;
 import org.skep.control.server.ReferenceResolver;
 import org.skep.control.server.validation.SpecLimits;
 import org.skep.control.support.DynamicReference;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
@@ -100,17 +101,11 @@ public final class NodeOperations {
         api.addAction(ControlGrpc.getRemoveNodeMethod(), call -> remove(call.getReference(), call.getForce()));
     }
 
-    /** Returns the host name, or the ID if the node has not reported one. */
-    public static String name(Node node) {
-        String hostname = node.getDescription().getHostname();
-        return hostname.isEmpty() ? node.getId() : hostname;
-    }
-
     public List<Node> list() {
         View view = store.view();
         ManagerStatusFiller statusFiller = new ManagerStatusFiller(consensus(), progress);
         return view.nodes().all().stream()
-                .sorted(Comparator.comparing(NodeOperations::name).thenComparing(Node::getId))
+                .sorted(Comparator.<Node, String>comparing(Names::of).thenComparing(Node::getId))
                 .map(statusFiller::fill)
                 .toList();
     }
@@ -160,7 +155,7 @@ public final class NodeOperations {
             throw ReferenceResolver.ambiguous(
                     "node", reference, sameHostname.size(), "use the ID, which \"node ls\" shows");
         }
-        return ReferenceResolver.resolve("node", reference, view.nodes(), NodeOperations::name);
+        return ReferenceResolver.resolve("node", reference, view.nodes(), Names::of);
     }
 
     public Node update(String id, long version, NodeSpec spec) {
@@ -179,7 +174,7 @@ public final class NodeOperations {
                     .filter(RoleChangeValidator::staysManager)
                     .isPresent());
             if (node.getMeta().getVersion().getIndex() != version || !holdersStay) {
-                throw ControlErrors.outOfSequence("node", name(node));
+                throw ControlErrors.outOfSequence("node", Names.of(node));
             }
             new RoleChangeValidator(tx, consensus).check(node, spec.getDesiredRole());
             boolean drained = spec.getAvailability() == NodeSpec.Availability.DRAIN;

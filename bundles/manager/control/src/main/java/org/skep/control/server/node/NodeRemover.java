@@ -5,6 +5,7 @@ import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.control.server.InUseCheck;
 import org.skep.pki.Blacklist;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
@@ -32,7 +33,7 @@ record NodeRemover(Set<String> members, Instant now) {
     }
 
     private void check(Node node, boolean force) {
-        String name = NodeOperations.name(node);
+        String name = Names.of(node);
         if (members.contains(node.getId())) {
             throw SkepException.state(
                     "NODE_IS_MANAGER", "node " + name + " is a manager and cannot be removed", "demote it first");

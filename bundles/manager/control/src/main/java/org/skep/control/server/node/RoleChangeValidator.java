@@ -1,8 +1,10 @@
 package org.skep.control.server.node;
 
 import java.util.Optional;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
@@ -35,8 +37,8 @@ record RoleChangeValidator(View view, Optional<Consensus.Status> status) {
     private void checkPromotion(Node node) {
         if (node.getStatus().getState() == NodeStatus.State.DOWN) {
             throw SkepException.state(
-                    "NODE_DOWN",
-                    "node " + NodeOperations.name(node) + " is down and cannot be promoted",
+                    ErrorCodes.NODE_DOWN,
+                    "node " + Names.of(node) + " is down and cannot be promoted",
                     "start the node first");
         }
         int requiredLevel = view.cluster().map(Cluster::getFeatureLevel).orElse(0);
@@ -44,8 +46,8 @@ record RoleChangeValidator(View view, Optional<Consensus.Status> status) {
         // reporting its feature level.
         if (node.hasDescription() && node.getDescription().getFeatureLevel() < requiredLevel) {
             throw SkepException.state(
-                    "OLDER_VERSION",
-                    "node " + NodeOperations.name(node) + " runs an older version of Skep than the managers",
+                    ErrorCodes.OLDER_VERSION,
+                    "node " + Names.of(node) + " runs an older version of Skep than the managers",
                     "upgrade it first");
         }
     }
@@ -63,7 +65,7 @@ record RoleChangeValidator(View view, Optional<Consensus.Status> status) {
     private static SkepException lastManager(Node node, String hint) {
         return SkepException.state(
                 "LAST_MANAGER",
-                "node " + NodeOperations.name(node) + " is the last manager of the swarm and cannot be demoted",
+                "node " + Names.of(node) + " is the last manager of the swarm and cannot be demoted",
                 hint);
     }
 
@@ -87,7 +89,7 @@ record RoleChangeValidator(View view, Optional<Consensus.Status> status) {
         if (!remaining.holds()) {
             throw SkepException.state(
                     "QUORUM_LOSS",
-                    "node " + NodeOperations.name(node) + " cannot be demoted: of the " + remaining.voters()
+                    "node " + Names.of(node) + " cannot be demoted: of the " + remaining.voters()
                             + " managers left, " + remaining.reachable() + " can be reached and " + remaining.needed()
                             + " are needed",
                     "restart the unreachable managers, or demote them first");

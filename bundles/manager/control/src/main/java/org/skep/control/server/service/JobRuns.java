@@ -3,6 +3,7 @@ package org.skep.control.server.service;
 import java.time.Instant;
 import org.skep.api.SkepException;
 import org.skep.protocol.JobRun;
+import org.skep.protocol.Names;
 import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.Service;
 import org.skep.protocol.Times;
@@ -21,7 +22,7 @@ public final class JobRuns {
         if (!OnDemandJobs.isOnDemand(job.getSpec())) {
             throw SkepException.user(
                     "NOT_ON_DEMAND",
-                    "cannot run service " + ServiceOperations.name(job) + ": it is not a scheduled or on-demand job",
+                    "cannot run service " + Names.of(job) + ": it is not a scheduled or on-demand job",
                     "to run another job again, use \"service update --force\"");
         }
         long active = job.getJobStatus().getRunsList().stream()
@@ -30,7 +31,7 @@ public final class JobRuns {
         if (active >= MAX_ACTIVE_RUNS) {
             throw SkepException.state(
                     "TOO_MANY_RUNS",
-                    "cannot run service " + ServiceOperations.name(job) + ": " + active + " runs are active",
+                    "cannot run service " + Names.of(job) + ": " + active + " runs are active",
                     "wait until a run has ended");
         }
         long number = job.getJobStatus().getJobIteration().getIndex() + 1;

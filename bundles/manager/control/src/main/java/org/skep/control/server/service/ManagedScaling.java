@@ -3,6 +3,7 @@ package org.skep.control.server.service;
 import org.skep.api.SkepException;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.protocol.ManagedReplicaCount;
+import org.skep.protocol.Names;
 import org.skep.protocol.ReplicatedService;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -22,7 +23,7 @@ public final class ManagedScaling {
                 || !spec.getAnnotations().containsLabels(optionLabel)) {
             throw SkepException.state(
                     "NOT_SCALABLE",
-                    "cannot scale service " + ServiceOperations.name(service),
+                    "cannot scale service " + Names.of(service),
                     "the service must be replicated, must not be stopped, and must have the label " + optionLabel);
         }
         Service.Builder changed = service.toBuilder();

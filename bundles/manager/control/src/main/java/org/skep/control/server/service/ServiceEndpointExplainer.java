@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.skep.api.network.PredefinedNetworks;
-import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.status.TakenPorts;
 import org.skep.protocol.EndpointSpec.ResolutionMode;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.PortConfig;
@@ -51,9 +51,9 @@ record ServiceEndpointExplainer(View view, Service service) {
                 .get(attachment.getTarget())
                 .filter(network -> !network.getSpec().getAnnotations().containsLabels(PredefinedNetworks.LABEL))
                 .map(network -> isOnlyService(network)
-                        ? "no other service is on network " + NetworkOperations.name(network)
-                        : "services on network " + NetworkOperations.name(network) + " reach it as "
-                                + ServiceOperations.name(service) + networkCaveat(network));
+                        ? "no other service is on network " + Names.of(network)
+                        : "services on network " + Names.of(network) + " reach it as " + Names.of(service)
+                                + networkCaveat(network));
     }
 
     private boolean isOnlyService(Network network) {

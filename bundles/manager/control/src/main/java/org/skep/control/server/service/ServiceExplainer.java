@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.scheduling.PlacementStrategy;
 import org.skep.control.Services.Explanation;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.control.status.ServiceState;
 import org.skep.control.status.SlotStatus;
 import org.skep.control.status.UnavailableNodes;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -91,7 +91,7 @@ final class ServiceExplainer {
     }
 
     private Explanation ofService(List<String> reasons) {
-        return new Explanation("", ServiceOperations.name(service), reasons);
+        return new Explanation("", Names.of(service), reasons);
     }
 
     /** Names the data that the task does not use. The task's own warning ends with the task, but this data stays. */
@@ -101,7 +101,7 @@ final class ServiceExplainer {
             lines.add("WARNING: " + task.getVolumeWarning());
         }
         for (Volume volume : new VolumeUse(view).singleSlotVolumes(task, task.getNodeId())) {
-            String name = VolumeLocations.name(volume);
+            String name = Names.of(volume);
             lines.add("runs on the node with the data of volume " + name);
             VolumeLocations.inState(volume, VolumeLocation.State.OUTDATED).stream()
                     .map(VolumeLocations::nodeName)
@@ -192,10 +192,10 @@ final class ServiceExplainer {
         if (status.slots().stream().map(SlotStatus::id).anyMatch(node.getId()::equals)) {
             return Optional.empty();
         }
-        String name = NodeOperations.name(node);
+        String name = Names.of(node);
         String why =
                 "no task on node " + name + ": " + exclusionReason(node).orElse("the task has not been created yet");
-        return Optional.of(new Explanation("", ServiceOperations.name(service) + "." + name, List.of(why)));
+        return Optional.of(new Explanation("", Names.of(service) + "." + name, List.of(why)));
     }
 
     private Optional<String> describeMissingReplicas() {

@@ -19,6 +19,7 @@ import org.skep.control.server.ReferenceResolver;
 import org.skep.control.server.network.RoutingMeshValidator;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.control.server.volume.VolumeMountValidator;
+import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.ControlGrpc;
@@ -117,17 +118,13 @@ public final class ServiceOperations {
                 .build();
     }
 
-    public static String name(Service service) {
-        return service.getSpec().getAnnotations().getName();
-    }
-
     public static Service find(View view, String reference) {
-        return ReferenceResolver.resolve("service", reference, view.services(), ServiceOperations::name);
+        return ReferenceResolver.resolve("service", reference, view.services(), Names::of);
     }
 
     public List<Service> list() {
         return store.view().services().all().stream()
-                .sorted(Comparator.comparing(ServiceOperations::name))
+                .sorted(Comparator.comparing(Names::of))
                 .toList();
     }
 
@@ -161,16 +158,16 @@ public final class ServiceOperations {
         extensions.validate(store, List.of(spec), other -> false);
         return readBack(store.update(tx -> {
             Service service = getAtVersion(tx, id, version);
-            if (!name(service).equals(spec.getAnnotations().getName())) {
+            if (!Names.of(service).equals(spec.getAnnotations().getName())) {
                 throw ControlErrors.notSupported(
-                        "renaming service " + name(service) + " to "
+                        "renaming service " + Names.of(service) + " to "
                                 + spec.getAnnotations().getName(),
                         "create a new service");
             }
             if (service.getSpec().getModeCase() != spec.getModeCase()) {
                 throw SkepException.user(
                         "MODE_CHANGE",
-                        "service " + name(service) + ": the mode cannot be changed",
+                        "service " + Names.of(service) + ": the mode cannot be changed",
                         "remove the service and create it again");
             }
             ServiceSpec resolved = ServiceResolver.resolve(spec, service.getSpec(), tx);
@@ -203,7 +200,7 @@ public final class ServiceOperations {
             if (number == service.getRevision()) {
                 throw SkepException.user(
                         "NO_SUCH_REVISION",
-                        "service " + name(service) + " is already at revision " + number,
+                        "service " + Names.of(service) + " is already at revision " + number,
                         "specify an earlier revision");
             }
             return Revisions.of(view, service.getId(), number).orElseThrow(() -> noSuchRevision(view, service, number));
@@ -211,7 +208,7 @@ public final class ServiceOperations {
         if (!service.hasPreviousSpec()) {
             throw SkepException.state(
                     "NO_PREVIOUS_SPEC",
-                    "service " + name(service) + " has no previous specification to roll back to",
+                    "service " + Names.of(service) + " has no previous specification to roll back to",
                     "");
         }
         return Revisions.of(view, service.getId()).stream()
@@ -225,7 +222,7 @@ public final class ServiceOperations {
         List<Revision> revisions = Revisions.of(view, service.getId());
         return SkepException.user(
                 "NO_SUCH_REVISION",
-                "service " + name(service) + " has no revision " + number,
+                "service " + Names.of(service) + " has no revision " + number,
                 revisions.isEmpty()
                         ? ""
                         : "specify a revision from "
@@ -256,7 +253,7 @@ public final class ServiceOperations {
     private static Service getAtVersion(View view, String id, long version) {
         Service service = view.services().get(id).orElseThrow(() -> ControlErrors.notFound("service", id));
         if (service.getMeta().getVersion().getIndex() != version) {
-            throw ControlErrors.outOfSequence("service", name(service));
+            throw ControlErrors.outOfSequence("service", Names.of(service));
         }
         return service;
     }

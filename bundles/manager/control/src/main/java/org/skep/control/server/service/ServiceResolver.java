@@ -8,8 +8,8 @@ import org.skep.api.SkepException;
 import org.skep.control.server.ReferenceResolver;
 import org.skep.control.server.content.ContentReferenceResolver;
 import org.skep.control.server.network.NetworkAttachmentValidator;
-import org.skep.control.server.network.NetworkOperations;
 import org.skep.protocol.ContainerSpec;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.PortConfig;
@@ -41,11 +41,9 @@ public final class ServiceResolver {
                         container, before.getTask().getContainer(), view));
         Set<String> seen = new HashSet<>();
         for (NetworkAttachmentConfig attachment : attachments) {
-            Network network = ReferenceResolver.resolve(
-                    "network", attachment.getTarget(), view.networks(), NetworkOperations::name);
+            Network network = ReferenceResolver.resolve("network", attachment.getTarget(), view.networks(), Names::of);
             if (!seen.add(network.getId())) {
-                throw SkepException.user(
-                        "INVALID_NETWORK", "network " + NetworkOperations.name(network) + " is given twice", "");
+                throw SkepException.user("INVALID_NETWORK", "network " + Names.of(network) + " is given twice", "");
             }
             NetworkAttachmentValidator.check(attachment, network, spec);
             resolved.getTaskBuilder().addNetworks(attachment.toBuilder().setTarget(network.getId()));
@@ -68,7 +66,7 @@ public final class ServiceResolver {
             Service owner = conflict.owner();
             throw SkepException.state(
                     "PORT_CONFLICT",
-                    "port " + conflict.port() + " is already in use by service " + ServiceOperations.name(owner) + " ("
+                    "port " + conflict.port() + " is already in use by service " + Names.of(owner) + " ("
                             + owner.getId() + ") as "
                             + conflict.mode().name().toLowerCase(Locale.ROOT) + " port",
                     "");

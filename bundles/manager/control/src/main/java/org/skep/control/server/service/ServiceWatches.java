@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.ServiceChanges;
 import org.skep.control.server.ControlErrors;
@@ -126,7 +127,7 @@ public final class ServiceWatches {
                 remaining = deadline - System.nanoTime();
             }
             if (closed) {
-                throw SkepException.state("INTERRUPTED", "the watch on the service was closed", "");
+                throw SkepException.state(ErrorCodes.INTERRUPTED, "the watch on the service was closed", "");
             }
             boolean updated = hasUpdate;
             hasUpdate = false;

@@ -11,6 +11,7 @@ import org.skep.control.server.FeatureLevelCheck;
 import org.skep.protocol.AwaitedSteps;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.ImageName;
+import org.skep.protocol.Names;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
@@ -72,7 +73,7 @@ public record UpdateHoldWriter(Transaction tx) {
 
     /** Fails if the service waits for steps that will not run. */
     public void checkHoldCanEnd(Service service) {
-        String name = ServiceOperations.name(service);
+        String name = Names.of(service);
         for (AwaitedSteps steps : service.getHeldByList()) {
             String dependency = steps.getService();
             Optional<Service> found = tx.services().named(dependency);

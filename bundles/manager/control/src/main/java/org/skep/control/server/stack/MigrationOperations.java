@@ -10,9 +10,9 @@ import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeFanOut;
 import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.EngineReportList;
 import org.skep.protocol.control.MigrationProblems;
@@ -70,7 +70,7 @@ public record MigrationOperations(ManagerStore store, TaskAccessOperations taskA
         }
         ReachRequest request = ReachRequest.newBuilder()
                 .setVolumeQuery(VolumeQuery.newBuilder()
-                        .addAllNames(volumes.stream().map(VolumeLocations::name).toList()))
+                        .addAllNames(volumes.stream().map(Names::of).toList()))
                 .build();
         NodeFanOut<List<String>> fanOut = new NodeFanOut<>(
                 taskAccess.broker(),

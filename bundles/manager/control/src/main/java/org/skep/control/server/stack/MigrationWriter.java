@@ -28,6 +28,7 @@ import org.skep.protocol.Cluster;
 import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Ids;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.Node;
@@ -72,7 +73,7 @@ final class MigrationWriter {
         }
         List<Volume> newVolumes = new ArrayList<>();
         for (Volume volume : objects.getVolumesList()) {
-            attempt("volume", VolumeOperations.name(volume), () -> newVolumes.add(prepare(volume)));
+            attempt("volume", Names.of(volume), () -> newVolumes.add(prepare(volume)));
         }
         DryRunAbort.update(store, request.getDryRun(), tx -> {
             replaceJournal(tx);
@@ -145,10 +146,10 @@ final class MigrationWriter {
             attempt("node", node.getId(), () -> updateNode(tx, node));
         }
         for (Network network : newNetworks) {
-            attempt("network", NetworkOperations.name(network), () -> NetworkOperations.add(tx, network));
+            attempt("network", Names.of(network), () -> NetworkOperations.add(tx, network));
         }
         for (Volume volume : newVolumes) {
-            attempt("volume", VolumeOperations.name(volume), () -> createVolume(tx, volume));
+            attempt("volume", Names.of(volume), () -> createVolume(tx, volume));
         }
         for (ServiceSpec spec : objects.getServicesList()) {
             attempt("service", spec.getAnnotations().getName(), () -> createService(tx, spec));
@@ -184,8 +185,8 @@ final class MigrationWriter {
 
     /** An existing volume may record other data than the data that swarm mode uses. */
     private static void createVolume(Transaction tx, Volume volume) {
-        if (tx.volumes().named(VolumeOperations.name(volume)).isPresent()) {
-            throw ControlErrors.nameConflict("volume", VolumeOperations.name(volume));
+        if (tx.volumes().named(Names.of(volume)).isPresent()) {
+            throw ControlErrors.nameConflict("volume", Names.of(volume));
         }
         VolumeOperations.add(tx, volume);
     }

@@ -14,7 +14,6 @@ import org.skep.control.server.content.ContentWriter;
 import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.service.ManagedScaling;
-import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.ServiceResolver;
 import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.control.server.service.ServiceWriter;
@@ -30,6 +29,7 @@ import org.skep.protocol.Driver;
 import org.skep.protocol.Ids;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.Meta;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.Service;
@@ -73,7 +73,7 @@ public final class StackDeployment {
     }
 
     public void deployNetwork(Network requested) {
-        String name = NetworkOperations.name(requested);
+        String name = Names.of(requested);
         Optional<Network> existing = tx.networks().named(name);
         if (existing.isEmpty()) {
             NetworkOperations.add(tx, requested);
@@ -106,7 +106,7 @@ public final class StackDeployment {
     }
 
     public void deployVolume(Volume requested) {
-        String name = VolumeOperations.name(requested);
+        String name = Names.of(requested);
         Optional<VolumeSpec> before = tx.volumes().named(name).map(Volume::getSpec);
         VolumeSpec after = VolumeOperations.add(tx, requested).getSpec();
         Action ifExists = before.equals(Optional.of(after)) ? Action.NONE : Action.UPDATE;
@@ -149,7 +149,7 @@ public final class StackDeployment {
     /** Deploys a volume from a backup of the swarm, with its backup settings. */
     public void restoreVolume(Volume requested) {
         deployVolume(requested);
-        Volume volume = tx.volumes().named(VolumeOperations.name(requested)).orElseThrow();
+        Volume volume = tx.volumes().named(Names.of(requested)).orElseThrow();
         if (requested.getSpec().hasBackup()) {
             VolumeSpec spec = volume.getSpec();
             updateVolume(
@@ -162,7 +162,7 @@ public final class StackDeployment {
     }
 
     private void updateVolume(Volume volume, VolumeSpec spec) {
-        String name = VolumeOperations.name(volume);
+        String name = Names.of(volume);
         StackChange unchanged = change(Action.NONE, "volume", name).build();
         if (!spec.equals(volume.getSpec())) {
             tx.update(volume.toBuilder().setSpec(spec).build());
@@ -309,7 +309,7 @@ public final class StackDeployment {
 
     private void addChange(Action action, Service service, ServiceSpec before, boolean restarts) {
         StackChange.Builder change =
-                change(action, "service", ServiceOperations.name(service)).setId(service.getId());
+                change(action, "service", Names.of(service)).setId(service.getId());
         if (action != Action.NONE) {
             change.setAfter(service.getSpec()).setRestarts(restarts);
         }

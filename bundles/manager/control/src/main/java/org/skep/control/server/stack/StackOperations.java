@@ -19,12 +19,12 @@ import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.network.RoutingMeshValidator;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceExtensions;
-import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.volume.VolumeMountValidator;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Annotations;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
@@ -181,9 +181,7 @@ public final class StackOperations {
                     .build();
             StackMembers members = new StackMembers(request.stack(), tx);
             boolean coversWholeStack = request.prune()
-                    && members.services().stream()
-                            .map(ServiceOperations::name)
-                            .noneMatch(spec.getKeptServicesList()::contains);
+                    && members.services().stream().map(Names::of).noneMatch(spec.getKeptServicesList()::contains);
             StackSpec revisionSpec = coversWholeStack ? deployed : new StackRevisionBuilder(members).build(deployed);
             StackValidator.checkSize(request.stack(), revisionSpec);
             Revisions.record(tx, request.stack(), revisionSpec, request.by(), request.rollbackTo());

@@ -14,11 +14,10 @@ import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentWriter;
 import org.skep.control.server.content.StoredContent;
-import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.network.NetworkReaper;
 import org.skep.control.server.network.NetworkUsage;
-import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.ServiceWriter;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -39,14 +38,14 @@ record StackPruner(StackMembers members, Transaction tx, Consumer<StackChange> o
 
     /** Removes all services except the named services and the services of one-off commands that have not finished. */
     void removeServicesExcept(Set<String> names) {
-        removeServices(service -> !names.contains(ServiceOperations.name(service)) && !isActiveOneOff(service));
+        removeServices(service -> !names.contains(Names.of(service)) && !isActiveOneOff(service));
     }
 
     private void removeServices(Predicate<Service> filter) {
         for (Service service : members.services()) {
             if (filter.test(service)) {
                 ServiceWriter.remove(tx, service);
-                reportRemoved("service", ServiceOperations.name(service), service.getId());
+                reportRemoved("service", Names.of(service), service.getId());
             }
         }
     }
@@ -68,7 +67,7 @@ record StackPruner(StackMembers members, Transaction tx, Consumer<StackChange> o
                 .map(spec -> spec.getAnnotations().getName())
                 .collect(Collectors.toSet());
         members.networks().stream()
-                .filter(network -> !network.getPendingDelete() && !networks.contains(NetworkOperations.name(network)))
+                .filter(network -> !network.getPendingDelete() && !networks.contains(Names.of(network)))
                 .filter(network -> currentAndPreviousSpecs().noneMatch(new NetworkUsage(network, tx)::isUsedBy))
                 .filter(network -> new NetworkUsage(network, tx).containers().isEmpty())
                 .forEach(this::removeNetwork);
@@ -107,8 +106,8 @@ record StackPruner(StackMembers members, Transaction tx, Consumer<StackChange> o
         members.contents(ContentKind.CONFIG).forEach(config -> remove(ContentKind.CONFIG, config));
         for (Network network : members.networks()) {
             NetworkUsage usage = new NetworkUsage(network, tx);
-            InUseCheck.check("network", NetworkOperations.name(network), usage.services(), List.of());
-            InUseCheck.check("network", NetworkOperations.name(network), "container", usage.containers());
+            InUseCheck.check("network", Names.of(network), usage.services(), List.of());
+            InUseCheck.check("network", Names.of(network), "container", usage.containers());
             removeNetwork(network);
         }
     }
@@ -128,7 +127,7 @@ record StackPruner(StackMembers members, Transaction tx, Consumer<StackChange> o
         } else {
             tx.update(network.toBuilder().setPendingDelete(true).build());
         }
-        reportRemoved("network", NetworkOperations.name(network), "");
+        reportRemoved("network", Names.of(network), "");
     }
 
     private void reportRemoved(String noun, String name, String id) {

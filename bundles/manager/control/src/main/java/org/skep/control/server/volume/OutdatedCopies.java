@@ -2,6 +2,7 @@ package org.skep.control.server.volume;
 
 import java.util.Optional;
 import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
@@ -22,7 +23,7 @@ record OutdatedCopies(Store store, VolumeNodes nodes) {
         if (volume.isEmpty() || node.getDescription().getFeatureLevel() < FeatureLevel.VOLUME_MARKERS) {
             return;
         }
-        String name = VolumeLocations.name(volume.get());
+        String name = Names.of(volume.get());
         VolumeData copy = nodes.query(node, name, false);
         if (!copy.getExists()
                 || copy.getMarker().hasOutdatedAt()

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
 import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
@@ -41,7 +42,7 @@ record VolumeCleanup(Store store, VolumeNodes nodes, VolumeLease lease) {
                 } catch (SkepException e) {
                     LOG.debug(
                             "cannot delete volume {} on {} yet: {}",
-                            VolumeLocations.name(volume),
+                            Names.of(volume),
                             VolumeLocations.nodeName(location),
                             e.getMessage());
                 }
@@ -50,7 +51,7 @@ record VolumeCleanup(Store store, VolumeNodes nodes, VolumeLease lease) {
     }
 
     private void delete(Volume volume, VolumeLocation location) throws InterruptedException {
-        String name = VolumeLocations.name(volume);
+        String name = Names.of(volume);
         Optional<Node> node = store.view().nodes().get(location.getNodeId());
         if (node.isEmpty()) {
             change(volume, location, stored -> VolumeLocations.without(stored, location.getNodeId()));
@@ -96,7 +97,7 @@ record VolumeCleanup(Store store, VolumeNodes nodes, VolumeLease lease) {
                 .findFirst();
         return node.isEmpty()
                 ? Optional.empty()
-                : Optional.of(nodes.query(node.get(), VolumeLocations.name(volume), false))
+                : Optional.of(nodes.query(node.get(), Names.of(volume), false))
                         .filter(data -> data.getExists() && !data.getMarker().hasOutdatedAt());
     }
 

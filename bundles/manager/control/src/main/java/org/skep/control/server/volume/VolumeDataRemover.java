@@ -8,15 +8,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.NodeFanOut;
-import org.skep.control.server.node.NodeOperations;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.Volume;
-import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.VolumeAnswer;
 import org.skep.protocol.reach.VolumeDeletion;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.View;
 
 /**
@@ -30,12 +30,12 @@ record VolumeDataRemover(Volume volume, View view) {
      */
     List<String> delete(NodeRequestBroker broker, Set<String> externalNodeIds) {
         VolumeDeletion request = VolumeDeletion.newBuilder()
-                .setName(VolumeOperations.name(volume))
+                .setName(Names.of(volume))
                 .setDriver(volume.getSpec().getDriver().getName())
                 .putAllOptions(volume.getSpec().getDriver().getOptionsMap())
                 .build();
         List<Node> nodes = view.nodes().all().stream()
-                .sorted(Comparator.comparing(NodeOperations::name))
+                .sorted(Comparator.comparing(Names::of))
                 .toList();
         Map<String, VolumeAnswer> responses = new HashMap<>();
         nodes.stream()
@@ -50,7 +50,7 @@ record VolumeDataRemover(Volume volume, View view) {
                         .send(group)));
         InUseCheck.checkStoppingTasks(
                 "volume",
-                VolumeOperations.name(volume),
+                Names.of(volume),
                 responses.values().stream()
                         .flatMap(response -> response.getTaskIdsList().stream())
                         .map(this::taskName)

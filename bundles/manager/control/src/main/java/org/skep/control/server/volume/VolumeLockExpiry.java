@@ -1,8 +1,8 @@
 package org.skep.control.server.volume;
 
 import java.util.List;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;
@@ -55,7 +55,7 @@ final class VolumeLockExpiry implements Reconciler {
                             .ifPresent(volume -> {
                                 LOG.warn(
                                         "releasing volume {}, because its {} no longer runs",
-                                        VolumeLocations.name(volume),
+                                        Names.of(volume),
                                         volume.getLock().getOperation());
                                 tx.update(volume.toBuilder().clearLock().build());
                             });

@@ -13,8 +13,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.Task;
@@ -123,8 +123,7 @@ final class VolumeMoveRun {
         lease.stopTasks();
         if (!disruptedBefore.containsAll(disruptedTaskIds())) {
             // A crash can lose a file's new modification time and keep its new content, which would hide the change.
-            throw refused(
-                    "the host or engine of node " + NodeOperations.name(source) + " restarted during the move", "");
+            throw refused("the host or engine of node " + Names.of(source) + " restarted during the move", "");
         }
         lease.update(volume -> withMove(volume, next -> next.setPhase(VolumeMove.Phase.COPYING_CHANGES)));
         copy(source, destination, VolumeTransfer.newBuilder().setLast(true));
@@ -177,19 +176,19 @@ final class VolumeMoveRun {
     }
 
     private void inspect(Volume volume, Node source, Node destination) throws InterruptedException {
-        String name = VolumeLocations.name(volume);
+        String name = Names.of(volume);
         VolumeData data = nodes.query(source, name, true);
         if (!data.getExists()) {
-            throw refused("node " + NodeOperations.name(source) + " no longer has volume " + name, "");
+            throw refused("node " + Names.of(source) + " no longer has volume " + name, "");
         }
         if (!data.getUnusedDirectory().isEmpty()) {
             throw refused(
-                    "node " + NodeOperations.name(source) + " has two volumes named " + name,
+                    "node " + Names.of(source) + " has two volumes named " + name,
                     "remove the engine's unused volume with \"docker volume rm " + name + "\" on that node");
         }
         if (data.getMarker().hasOutdatedAt()) {
             throw refused(
-                    "the data of volume " + name + " on node " + NodeOperations.name(source) + " is outdated",
+                    "the data of volume " + name + " on node " + Names.of(source) + " is outdated",
                     "choose the data with \"volume update " + name + " --use-node NODE\"");
         }
         sourceData.put(name, data);
@@ -197,15 +196,15 @@ final class VolumeMoveRun {
         VolumeData existing = nodes.query(destination, name, true);
         if (VolumeLocations.isSameDirectory(data, existing)) {
             throw refused(
-                    "nodes " + NodeOperations.name(source) + " and " + NodeOperations.name(destination)
-                            + " share the directory of volume " + name,
-                    "run \"volume update " + name + " --use-node " + NodeOperations.name(destination) + "\" instead");
+                    "nodes " + Names.of(source) + " and " + Names.of(destination) + " share the directory of volume "
+                            + name,
+                    "run \"volume update " + name + " --use-node " + Names.of(destination) + "\" instead");
         }
         if (DeletionRules.moveMayOverwrite(volume, destination.getId(), existing)) {
             overwritable.add(name);
         } else if (existing.getHasContent()) {
             throw refused(
-                    "node " + NodeOperations.name(destination) + " already has other data of volume " + name
+                    "node " + Names.of(destination) + " already has other data of volume " + name
                             + (existing.getDirectory().isEmpty() ? "" : " in " + existing.getDirectory()),
                     "delete that data, or choose another node");
         }
@@ -235,7 +234,7 @@ final class VolumeMoveRun {
         }
         for (Volume volume : volumes()) {
             new VolumeMoveValidator(store.view()).requireTasksCanRun(volume, node(move.getToNodeId()));
-            nodes.requireOnlyTasks(node(move.getFromNodeId()), VolumeLocations.name(volume));
+            nodes.requireOnlyTasks(node(move.getFromNodeId()), Names.of(volume));
         }
     }
 
@@ -243,7 +242,7 @@ final class VolumeMoveRun {
     private void requireUnchanged(Volume volume) {
         if (!VolumeLocations.isCurrentOn(volume, move.getFromNodeId())
                 || VolumeLocations.isCurrentOn(volume, move.getToNodeId())) {
-            throw refused("a task has started to use volume " + VolumeLocations.name(volume) + " on another node", "");
+            throw refused("a task has started to use volume " + Names.of(volume) + " on another node", "");
         }
     }
 
@@ -256,7 +255,7 @@ final class VolumeMoveRun {
                     other.toBuilder().setState(VolumeLocation.State.OUTDATED).build());
         }
         switched = VolumeLocations.with(switched, source, VolumeLocation.State.MOVED);
-        VolumeData data = sourceData.get(VolumeLocations.name(volume));
+        VolumeData data = sourceData.get(Names.of(volume));
         switched = VolumeLocations.with(
                 switched,
                 VolumeLocations.location(
@@ -296,7 +295,7 @@ final class VolumeMoveRun {
     private List<String> names() {
         return volumeIds.stream()
                 .flatMap(id -> store.view().volumes().get(id).stream())
-                .map(VolumeLocations::name)
+                .map(Names::of)
                 .toList();
     }
 

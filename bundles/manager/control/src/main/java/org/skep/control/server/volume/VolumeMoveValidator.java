@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.Ids;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -31,13 +31,13 @@ import org.skep.store.volume.VolumeUse;
 public record VolumeMoveValidator(View view) {
     /** Returns the volume and the volumes that must move with it, each with the queued move. */
     List<Volume> queue(Volume volume, Node destination) {
-        String name = VolumeLocations.name(volume);
+        String name = Names.of(volume);
         requireTracked(volume);
         VolumeLease.requireIdle(volume);
         VolumeUse use = new VolumeUse(view);
         VolumeLocation source = source(volume, use);
         if (source.getNodeId().equals(destination.getId())) {
-            throw refused("volume " + name + " is already on node " + NodeOperations.name(destination), "");
+            throw refused("volume " + name + " is already on node " + Names.of(destination), "");
         }
         requireReady(view.nodes()
                 .get(source.getNodeId())
@@ -67,13 +67,13 @@ public record VolumeMoveValidator(View view) {
     static void requireTracked(Volume volume) {
         if (!VolumeLocations.isTracked(volume)) {
             throw refused(
-                    "Skep does not manage the data of volume " + VolumeLocations.name(volume),
+                    "Skep does not manage the data of volume " + Names.of(volume),
                     "this applies only to the driver local without options");
         }
     }
 
     private static VolumeLocation source(Volume volume, VolumeUse use) {
-        String name = VolumeLocations.name(volume);
+        String name = Names.of(volume);
         List<VolumeLocation> current = VolumeLocations.current(volume);
         if (current.isEmpty()) {
             throw refused(
@@ -100,7 +100,7 @@ public record VolumeMoveValidator(View view) {
                         mount -> use.volume(task, mount).equals(Optional.of(volume)) && !use.isSingleSlot(task, mount));
         if (shared) {
             throw refused(
-                    "volume " + VolumeLocations.name(volume) + " does not belong to one replica of service " + service,
+                    "volume " + Names.of(volume) + " does not belong to one replica of service " + service,
                     "scale the service to 1, or remove it, first");
         }
     }
@@ -118,12 +118,12 @@ public record VolumeMoveValidator(View view) {
             if (!Constraint.allMet(
                     Constraint.parseAll(next.getSpec().getPlacement().getConstraintsList()), node)) {
                 throw refused(
-                        "node " + NodeOperations.name(node) + " does not meet the constraints of service " + service,
+                        "node " + Names.of(node) + " does not meet the constraints of service " + service,
                         "change the constraints first");
             }
             findShortage(next, node).ifPresent(shortage -> {
                 throw refused(
-                        "node " + NodeOperations.name(node) + " cannot run service " + service + ": " + shortage,
+                        "node " + Names.of(node) + " cannot run service " + service + ": " + shortage,
                         "choose another node");
             });
         }
@@ -166,8 +166,8 @@ public record VolumeMoveValidator(View view) {
                 for (Volume other : use.neededVolumes(task, task.getNodeId())) {
                     if (!other.getId().equals(volume.getId()) && !VolumeLocations.isCurrentOn(other, node.getId())) {
                         throw refused(
-                                "task " + TaskNames.of(task) + " also needs volume " + VolumeLocations.name(other)
-                                        + ", which is not on node " + NodeOperations.name(node),
+                                "task " + TaskNames.of(task) + " also needs volume " + Names.of(other)
+                                        + ", which is not on node " + Names.of(node),
                                 "use \"volume move\", or scale the service to 0 first");
                     }
                 }
@@ -179,21 +179,18 @@ public record VolumeMoveValidator(View view) {
         requireReady(node);
         if (node.getSpec().getAvailability() != NodeSpec.Availability.ACTIVE) {
             throw refused(
-                    "node " + NodeOperations.name(node) + " takes no new tasks",
-                    "run \"node update --availability active " + NodeOperations.name(node) + "\"");
+                    "node " + Names.of(node) + " takes no new tasks",
+                    "run \"node update --availability active " + Names.of(node) + "\"");
         }
     }
 
     static void requireReady(Node node) {
         if (node.getStatus().getState() != NodeStatus.State.READY) {
-            throw refused(
-                    "node " + NodeOperations.name(node) + " is not ready",
-                    "run \"node ls\" to check the node's status");
+            throw refused("node " + Names.of(node) + " is not ready", "run \"node ls\" to check the node's status");
         }
         if (!VolumeNodes.supportsRequests(node)) {
             throw refused(
-                    "Skep on node " + NodeOperations.name(node) + " is too old to manage the data of volumes",
-                    "upgrade the node");
+                    "Skep on node " + Names.of(node) + " is too old to manage the data of volumes", "upgrade the node");
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.session.NodeRequestBroker;
@@ -65,9 +66,9 @@ final class VolumeMover implements Reconciler {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (SkepException e) {
-            LOG.warn("the move of volume {} was interrupted: {}", VolumeLocations.name(group.get(0)), e.line());
+            LOG.warn("the move of volume {} was interrupted: {}", Names.of(group.get(0)), e.line());
         } catch (RuntimeException e) {
-            LOG.error("the move of volume {} failed unexpectedly", VolumeLocations.name(group.get(0)), e);
+            LOG.error("the move of volume {} failed unexpectedly", Names.of(group.get(0)), e);
         }
         loop.after(RETRY_DELAY, () -> {
             startedMoveIds.remove(id);

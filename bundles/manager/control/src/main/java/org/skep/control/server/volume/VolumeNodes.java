@@ -15,17 +15,17 @@ import java.util.function.LongSupplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.NodeFanOut;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.session.MessageSink;
-import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.reach.VolumeDeletion;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeMarker;
@@ -84,7 +84,7 @@ public record VolumeNodes(NodeRequestBroker broker, Waiting whileWaiting) {
         if (data.getOtherContainersCount() > 0) {
             throw SkepException.state(
                     ErrorCodes.IN_USE,
-                    "node " + NodeOperations.name(node) + ": volume " + name + " is in use by container "
+                    "node " + Names.of(node) + ": volume " + name + " is in use by container "
                             + String.join(", ", data.getOtherContainersList()),
                     "stop the container first");
         }
@@ -201,7 +201,7 @@ public record VolumeNodes(NodeRequestBroker broker, Waiting whileWaiting) {
                         ? known
                         : SkepException.state(
                                 UNREACHABLE,
-                                "node " + NodeOperations.name(node) + ": the request failed: "
+                                "node " + Names.of(node) + ": the request failed: "
                                         + e.getCause().getMessage(),
                                 "");
             } catch (TimeoutException e) {
@@ -221,7 +221,7 @@ public record VolumeNodes(NodeRequestBroker broker, Waiting whileWaiting) {
     }
 
     private static SkepException failure(Node node, String problem) {
-        return SkepException.state("VOLUME_FAILED", "node " + NodeOperations.name(node) + ": " + problem, "");
+        return SkepException.state("VOLUME_FAILED", "node " + Names.of(node) + ": " + problem, "");
     }
 
     /** Fails a result if the node's responses end before the result is complete. */

@@ -20,13 +20,13 @@ import org.skep.control.server.MethodBindings;
 import org.skep.control.server.RandomNames;
 import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.control.server.node.NodeOperations;
-import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.validation.SpecLimits;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Ids;
 import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
@@ -90,7 +90,7 @@ public final class VolumeOperations {
 
     public List<Volume> list() {
         return store.view().volumes().all().stream()
-                .sorted(Comparator.comparing(VolumeOperations::name))
+                .sorted(Comparator.comparing(Names::of))
                 .toList();
     }
 
@@ -102,7 +102,7 @@ public final class VolumeOperations {
     public static Volume find(View view, String reference) {
         return view.volumes()
                 .get(reference)
-                .or(() -> view.volumes().named(reference).filter(volume -> name(volume)
+                .or(() -> view.volumes().named(reference).filter(volume -> Names.of(volume)
                         .equals(reference)))
                 .orElseThrow(() -> reference.isBlank()
                         ? SkepException.user("INVALID_ARGUMENT", "volume name or ID must not be empty", "")
@@ -121,14 +121,14 @@ public final class VolumeOperations {
         VolumeQuery.Builder query = VolumeQuery.newBuilder()
                 .addAllNames(volumes.stream()
                         .filter(VolumeLocations::isTracked)
-                        .map(VolumeOperations::name)
+                        .map(Names::of)
                         .toList());
         // Measuring a large volume may time out, so the first query only finds the copies.
         for (boolean measure : List.of(false, true)) {
             Map<String, VolumeReport> reports = VolumeNodes.queryAll(
                     taskAccess.broker(), nodes, query.setMeasure(measure).build());
             volumes = volumes.stream()
-                    .map(volume -> new FoundCopies(view, name(volume), reports).describe(volume))
+                    .map(volume -> new FoundCopies(view, Names.of(volume), reports).describe(volume))
                     .toList();
         }
         return volumes;
@@ -169,7 +169,7 @@ public final class VolumeOperations {
      */
     public static Volume add(Transaction tx, Volume volume) {
         return tx.volumes()
-                .named(name(volume))
+                .named(Names.of(volume))
                 .map(existing -> applyPolicy(
                         tx,
                         requireSame(existing, volume.getSpec()),
@@ -260,8 +260,9 @@ public final class VolumeOperations {
             Optional<Volume> present = tx.volumes().named(mount.getSource());
             if (present.isEmpty()) {
                 tx.create(withDefaultPolicy(volumeOf(mount)));
-            } else if (!name(present.get()).equals(mount.getSource()) && !mounts(before.getTask(), mount.getSource())) {
-                throw ControlErrors.nameConflict("volume", name(present.get()));
+            } else if (!Names.of(present.get()).equals(mount.getSource())
+                    && !mounts(before.getTask(), mount.getSource())) {
+                throw ControlErrors.nameConflict("volume", Names.of(present.get()));
             } else if (!mounts(before.getTask(), mount.getSource())
                     && present.get().getSearched()
                     && VolumeLocations.isTracked(present.get())
@@ -281,10 +282,6 @@ public final class VolumeOperations {
                         .setDriver(mount.getVolumeOptions().getDriverConfig())
                         .build()))
                 .build();
-    }
-
-    public static String name(Volume volume) {
-        return volume.getSpec().getAnnotations().getName();
     }
 
     private static VolumeSpec withDefaults(VolumeSpec spec) {
@@ -331,7 +328,7 @@ public final class VolumeOperations {
 
     private static Volume requireSame(Volume existing, VolumeSpec requested) {
         Driver driver = existing.getSpec().getDriver();
-        if (!name(existing).equals(requested.getAnnotations().getName())) {
+        if (!Names.of(existing).equals(requested.getAnnotations().getName())) {
             throw ControlErrors.nameConflict(
                     "volume", requested.getAnnotations().getName());
         }
@@ -341,7 +338,7 @@ public final class VolumeOperations {
                     : "the driver " + driver.getName();
             throw SkepException.state(
                     "NAME_CONFLICT",
-                    "volume " + name(existing) + " already exists with " + difference
+                    "volume " + Names.of(existing) + " already exists with " + difference
                             + ": name conflicts with an existing object",
                     "choose another name");
         }
@@ -349,10 +346,10 @@ public final class VolumeOperations {
     }
 
     private static void checkUnused(View view, Volume volume) {
-        String name = name(volume);
+        String name = Names.of(volume);
         List<String> services = view.services().all().stream()
                 .filter(service -> new VolumeUse(view).isMountedBy(service, volume))
-                .map(ServiceOperations::name)
+                .map(Names::of)
                 .sorted()
                 .toList();
         InUseCheck.check("volume", name, services, taskNames(view, volume, task -> !InUseCheck.isStopping(task)));

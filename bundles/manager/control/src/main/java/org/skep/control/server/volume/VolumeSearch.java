@@ -2,7 +2,7 @@ package org.skep.control.server.volume;
 
 import java.util.List;
 import java.util.Map;
-import org.skep.control.server.node.NodeOperations;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Volume;
@@ -92,7 +92,7 @@ final class VolumeSearch implements Reconciler {
 
     private void search(List<Volume> volumes, List<Node> nodes) throws InterruptedException {
         VolumeQuery query = VolumeQuery.newBuilder()
-                .addAllNames(volumes.stream().map(VolumeLocations::name).toList())
+                .addAllNames(volumes.stream().map(Names::of).toList())
                 .setListUsers(volumes.stream().anyMatch(Volume::getRestored))
                 .build();
         Map<String, VolumeReport> reports = VolumeNodes.queryAll(broker, nodes, query);
@@ -101,7 +101,7 @@ final class VolumeSearch implements Reconciler {
                 .findFirst()
                 .ifPresent(node -> LOG.warn(
                         "cannot search node {} for the data of new volumes: {}",
-                        NodeOperations.name(node),
+                        Names.of(node),
                         reports.get(node.getId()).getProblem()));
         Batches.update(store, volumes, (tx, asked) -> tx.volumes()
                 .get(asked.getId())
@@ -109,8 +109,7 @@ final class VolumeSearch implements Reconciler {
                         || volume.getRestored()
                                 && volume.getLocationsList().equals(asked.getLocationsList())
                                 && VolumeLease.isIdle(volume))
-                .ifPresent(
-                        volume -> tx.update(new FoundCopies(tx, VolumeLocations.name(volume), reports).addTo(volume))));
+                .ifPresent(volume -> tx.update(new FoundCopies(tx, Names.of(volume), reports).addTo(volume))));
     }
 
     @Override

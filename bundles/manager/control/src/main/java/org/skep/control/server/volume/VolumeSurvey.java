@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
@@ -93,7 +94,7 @@ final class VolumeSurvey {
             }
             try {
                 if (node.isPresent() && query(node.get(), volume, false).getExists()) {
-                    new VolumeNodes(broker, () -> {}).cleanUpRestore(node.get(), VolumeLocations.name(volume));
+                    new VolumeNodes(broker, () -> {}).cleanUpRestore(node.get(), Names.of(volume));
                 }
                 store.update(tx -> {
                     tx.volumes()
@@ -103,7 +104,7 @@ final class VolumeSurvey {
                     return null;
                 });
             } catch (SkepException e) {
-                LOG.debug("cannot clean up a restore of volume {}: {}", VolumeLocations.name(volume), e.getMessage());
+                LOG.debug("cannot clean up a restore of volume {}: {}", Names.of(volume), e.getMessage());
             }
         }
     }
@@ -142,7 +143,7 @@ final class VolumeSurvey {
         } catch (SkepException e) {
             LOG.debug(
                     "cannot check volume {} on {}: {}",
-                    VolumeLocations.name(volume),
+                    Names.of(volume),
                     VolumeLocations.nodeName(location),
                     e.getMessage());
         }
@@ -179,7 +180,7 @@ final class VolumeSurvey {
     }
 
     private VolumeData query(Node node, Volume volume, boolean measure) throws InterruptedException {
-        return new VolumeNodes(broker, () -> {}).query(node, VolumeLocations.name(volume), measure);
+        return new VolumeNodes(broker, () -> {}).query(node, Names.of(volume), measure);
     }
 
     /** Writes nothing if the location has changed since it was read. */

@@ -1,11 +1,13 @@
 package org.skep.control.server.volume;
 
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.ControlErrors;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.control.server.node.NodeOperations;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
@@ -46,7 +48,7 @@ record VolumeUpdater(ManagerStore store, TaskAccessOperations taskAccess) {
         VolumeLease.requireIdle(volume);
         InUseCheck.check(
                 "volume",
-                VolumeOperations.name(volume),
+                Names.of(volume),
                 "task",
                 new VolumeUse(view)
                         .liveTasks(volume).stream()
@@ -63,7 +65,7 @@ record VolumeUpdater(ManagerStore store, TaskAccessOperations taskAccess) {
 
     /** The tasks restart, because a running task would otherwise go on writing to data that is no longer current. */
     private void useNode(Volume volume, Node node) {
-        String name = VolumeOperations.name(volume);
+        String name = Names.of(volume);
         VolumeMoveValidator.requireReady(node);
         new VolumeMoveValidator(store.view()).requireRunningTasksCanFollow(volume, node);
         // An empty transaction authorizes the call, because the lease writes to the store directly.
@@ -73,7 +75,7 @@ record VolumeUpdater(ManagerStore store, TaskAccessOperations taskAccess) {
             if (!nodes.query(node, name, false).getHasContent()) {
                 throw SkepException.state(
                         "VOLUME_UNCHANGED",
-                        "node " + NodeOperations.name(node) + " has no data of volume " + name,
+                        "node " + Names.of(node) + " has no data of volume " + name,
                         "\"volume inspect " + name + "\" lists its data");
             }
             if (new VolumeUse(store.view()).liveTasks(volume).stream().anyMatch(task -> !task.getNodeId()
@@ -85,7 +87,7 @@ record VolumeUpdater(ManagerStore store, TaskAccessOperations taskAccess) {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw SkepException.state(
-                    "INTERRUPTED",
+                    ErrorCodes.INTERRUPTED,
                     "the update of volume " + name + " was interrupted",
                     "inspect the volume before you retry");
         }

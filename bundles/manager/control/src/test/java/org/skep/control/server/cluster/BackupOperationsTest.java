@@ -18,6 +18,7 @@ import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Driver;
+import org.skep.protocol.Names;
 import org.skep.protocol.SecretReference;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
@@ -120,7 +121,7 @@ class BackupOperationsTest {
                         .getData()
                         .toStringUtf8())
                 .isEqualTo("old");
-        assertThat(services.list()).extracting(ServiceOperations::name).containsExactly("later", "web");
+        assertThat(services.list()).extracting(Names::of).containsExactly("later", "web");
     }
 
     @Test

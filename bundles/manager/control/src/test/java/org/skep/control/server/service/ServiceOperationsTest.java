@@ -16,10 +16,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.scheduling.PlacementStrategy;
 import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.network.FakeOverlayDriver;
-import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Driver;
 import org.skep.protocol.GlobalService;
 import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.ReplicatedJob;
@@ -117,7 +117,7 @@ class ServiceOperationsTest {
     void anUnnamedServiceGetsAName() {
         ServiceSpec unnamed = spec("x").toBuilder().clearAnnotations().build();
 
-        assertThat(ServiceOperations.name(services.create(unnamed, ANN))).matches("[a-z]+_[a-z]+");
+        assertThat(Names.of(services.create(unnamed, ANN))).matches("[a-z]+_[a-z]+");
     }
 
     @Test
@@ -361,7 +361,7 @@ class ServiceOperationsTest {
         services.create(spec.build(), ANN);
 
         assertThat(manager.store.view().volumes().all()).singleElement().satisfies(volume -> {
-            assertThat(VolumeOperations.name(volume)).isEqualTo("data");
+            assertThat(Names.of(volume)).isEqualTo("data");
             assertThat(volume.getSpec().getDriver().getName()).isEqualTo("local");
         });
     }

@@ -26,6 +26,7 @@ import org.skep.control.server.service.ServiceExtensions;
 import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.stack.StackOperations.DeployRequest;
 import org.skep.control.server.volume.VolumeOperations;
+import org.skep.protocol.Names;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -120,7 +121,7 @@ class ServiceExtensionsTest {
                 "ROUTE_TAKEN", "service api: the route is in use", () -> services.create(routed("api", "a"), ANN));
 
         assertThat(routes.validated).containsExactly("web", "api");
-        assertThat(services.list()).extracting(ServiceOperations::name).containsExactly("plain", "web");
+        assertThat(services.list()).extracting(Names::of).containsExactly("plain", "web");
     }
 
     @Test
@@ -171,7 +172,7 @@ class ServiceExtensionsTest {
         assertRefused("ROUTE_TAKEN", "shop_c", () -> deploy(false, true, routed("shop_c", "a")));
         deploy(true, false, routed("shop_c", "a"));
 
-        assertThat(services.list()).extracting(ServiceOperations::name).containsExactly("shop_c");
+        assertThat(services.list()).extracting(Names::of).containsExactly("shop_c");
     }
 
     @Test

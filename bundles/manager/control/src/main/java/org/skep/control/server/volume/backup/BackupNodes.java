@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.control.server.ControlErrors;
-import org.skep.control.server.node.NodeOperations;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -21,7 +21,7 @@ record BackupNodes(View view) {
     /** Returns the only node with the volume's current data. */
     Node withData(Volume volume, String hint) {
         List<VolumeLocation> locations = VolumeLocations.current(volume);
-        String name = VolumeLocations.name(volume);
+        String name = Names.of(volume);
         if (locations.isEmpty()) {
             throw SkepException.state("VOLUME_NO_DATA", "no node has data of volume " + name, hint);
         }
@@ -54,12 +54,12 @@ record BackupNodes(View view) {
 
     private static Node requireUsable(Node node) {
         if (!isReady(node)) {
-            throw SkepException.state("NODE_UNREACHABLE", "node " + NodeOperations.name(node) + " is down", "");
+            throw SkepException.state("NODE_UNREACHABLE", "node " + Names.of(node) + " is down", "");
         }
         if (node.getDescription().getFeatureLevel() < REQUIRED_FEATURE_LEVEL) {
             throw SkepException.state(
                     "OLDER_NODE",
-                    "Skep on node " + NodeOperations.name(node) + " does not support volume backups",
+                    "Skep on node " + Names.of(node) + " does not support volume backups",
                     "upgrade the node first");
         }
         return node;
@@ -68,7 +68,7 @@ record BackupNodes(View view) {
     /** A paused or drained node would not start the replacements of stopped tasks. */
     static void requireActive(Node node, Volume volume) {
         if (node.getSpec().getAvailability() != NodeSpec.Availability.ACTIVE && !DrainRules.staysInUse(volume, node)) {
-            String name = NodeOperations.name(node);
+            String name = Names.of(node);
             throw SkepException.state(
                     "NODE_NOT_ACTIVE",
                     "node " + name + " is paused or drained, so the volume's tasks could not start there afterwards",

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.control.schedule.CronSchedule;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.SnapshotRetention;
@@ -52,7 +53,7 @@ public final class BackupPolicyValidator {
     static void requireTracked(Volume volume) {
         if (!VolumeLocations.isTracked(volume)) {
             throw invalid(
-                    "volume " + VolumeLocations.name(volume)
+                    "volume " + Names.of(volume)
                             + " cannot be backed up or restored: it does not use the local driver without options",
                     "back up the storage that the volume refers to");
         }
@@ -60,7 +61,7 @@ public final class BackupPolicyValidator {
 
     static SkepException noTarget(Volume volume) {
         return invalid(
-                "volume " + VolumeLocations.name(volume) + " has no backup target",
+                "volume " + Names.of(volume) + " has no backup target",
                 "specify a target with --target; \"backup-target ls\" lists the targets");
     }
 

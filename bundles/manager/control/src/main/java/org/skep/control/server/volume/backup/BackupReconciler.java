@@ -17,6 +17,7 @@ import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.schedule.CronSchedule;
+import org.skep.protocol.Names;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
@@ -164,7 +165,7 @@ public final class BackupReconciler implements Reconciler {
             status.setNextRunAt(Times.timestamp(next));
         } catch (SkepException e) {
             // This manager's JDK may lack a time zone that an earlier leader accepted.
-            LOG.error("cannot schedule the backups of volume {}: {}", VolumeLocations.name(volume), e.getMessage());
+            LOG.error("cannot schedule the backups of volume {}: {}", Names.of(volume), e.getMessage());
         }
         return volume.toBuilder().setBackup(status).build();
     }
@@ -205,7 +206,7 @@ public final class BackupReconciler implements Reconciler {
         try {
             lease = VolumeLease.acquire(store, volume.getId(), BackupRuns.noun(run));
         } catch (SkepException e) {
-            if (e.code().equals("VOLUME_BUSY") || e.code().equals(ErrorCodes.NOT_FOUND)) {
+            if (e.code().equals(ErrorCodes.VOLUME_BUSY) || e.code().equals(ErrorCodes.NOT_FOUND)) {
                 return false;
             }
             throw e;
@@ -214,7 +215,7 @@ public final class BackupReconciler implements Reconciler {
                 BackupRuns.change(current, run.getId(), started -> started.setState(VolumeBackupRun.State.RUNNING)));
         Thread thread = new Thread(
                 new BackupRunner(store, broker, lease, volume, run, loop::now),
-                "skep-volume-" + BackupRuns.noun(run) + "-" + VolumeLocations.name(volume));
+                "skep-volume-" + BackupRuns.noun(run) + "-" + Names.of(volume));
         threads.put(run.getId(), thread);
         thread.start();
         return true;

@@ -9,22 +9,22 @@ import java.util.function.UnaryOperator;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.ControlErrors;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.control.server.volume.VolumeMoveValidator;
 import org.skep.control.server.volume.VolumeNodes;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.value.GoDuration;
 import org.skep.protocol.volume.SnapshotDeletion;
 import org.skep.protocol.volume.SnapshotSelection;
@@ -73,7 +73,7 @@ final class BackupRunner implements Runnable {
         this.broker = broker;
         this.lease = lease;
         this.volumeId = volume.getId();
-        this.volumeName = VolumeLocations.name(volume);
+        this.volumeName = Names.of(volume);
         this.run = run;
         this.clock = clock;
         this.startedAt = clock.get();
@@ -140,7 +140,7 @@ final class BackupRunner implements Runnable {
         }
         if (node.getDescription().getFeatureLevel() < FeatureLevel.VOLUME_MARKERS) {
             // That version would also expire the snapshots of other data.
-            warn("old snapshots were not removed: upgrade Skep on node " + NodeOperations.name(node));
+            warn("old snapshots were not removed: upgrade Skep on node " + Names.of(node));
         } else {
             showStep("removing old snapshots");
             try {
@@ -214,7 +214,7 @@ final class BackupRunner implements Runnable {
         if (!selection.getOverwrite() && DeletionRules.restoreReplacesOtherData(volume(), node.getId(), found)) {
             throw SkepException.state(
                     "VOLUME_EXISTS",
-                    "node " + NodeOperations.name(node) + " has other data of volume " + volumeName
+                    "node " + Names.of(node) + " has other data of volume " + volumeName
                             + (found.getDirectory().isEmpty() ? "" : " in " + found.getDirectory()),
                     "choose another node, or add --overwrite to replace that data");
         }

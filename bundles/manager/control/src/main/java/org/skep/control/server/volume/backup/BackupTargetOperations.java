@@ -18,9 +18,9 @@ import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Ids;
+import org.skep.protocol.Names;
 import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.BackupTargetList;
@@ -89,7 +89,7 @@ public record BackupTargetOperations(ManagerStore store) {
             Secret secret = new BackupTargets(tx).secret(name);
             List<String> volumes = tx.volumes().all().stream()
                     .filter(volume -> volume.getSpec().getBackup().getTarget().equals(name))
-                    .map(VolumeLocations::name)
+                    .map(Names::of)
                     .sorted()
                     .toList();
             if (!force && !volumes.isEmpty()) {

@@ -6,6 +6,7 @@ import java.util.List;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.ErrorValues;
+import org.skep.protocol.Names;
 import org.skep.protocol.Secret;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.StoredBackupTarget;
@@ -23,7 +24,7 @@ record BackupTargets(View view) {
     /** Returns the targets without their credentials. */
     List<BackupTarget> list() {
         return view.secrets().all().stream()
-                .filter(secret -> secret.getInternal() && name(secret).startsWith(SECRET_PREFIX))
+                .filter(secret -> secret.getInternal() && Names.of(secret).startsWith(SECRET_PREFIX))
                 .map(BackupTargets::describe)
                 .sorted(Comparator.comparing(BackupTarget::getName))
                 .toList();
@@ -36,7 +37,7 @@ record BackupTargets(View view) {
     Secret secret(String target) {
         return view.secrets()
                 .named(secretName(target))
-                .filter(secret -> name(secret).equals(secretName(target)))
+                .filter(secret -> Names.of(secret).equals(secretName(target)))
                 .orElseThrow(() -> SkepException.state(
                         ErrorCodes.NOT_FOUND,
                         "no such backup target: " + ErrorValues.sanitize(target),
@@ -56,11 +57,7 @@ record BackupTargets(View view) {
         try {
             return StoredBackupTarget.parseFrom(secret.getSpec().getData());
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("the stored " + name(secret) + " is damaged", e);
+            throw new IllegalStateException("the stored " + Names.of(secret) + " is damaged", e);
         }
-    }
-
-    private static String name(Secret secret) {
-        return secret.getSpec().getAnnotations().getName();
     }
 }

@@ -7,12 +7,12 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.control.access.Principal;
 import org.skep.control.server.authz.HostAccessPolicy;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.store.View;
 import org.skep.store.volume.VolumeUse;
 
@@ -22,7 +22,7 @@ record BeforeCommandTask(View view) {
     /** Returns a running task on the node that writes to the volume. */
     Optional<Task> find(Volume volume, Node node) {
         VolumeUse use = new VolumeUse(view);
-        Optional<String> name = Optional.of(VolumeLocations.name(volume));
+        Optional<String> name = Optional.of(Names.of(volume));
         List<Task> writers = use.liveTasks(volume).stream()
                 .filter(task -> task.getNodeId().equals(node.getId())
                         && task.getStatus().getState() == TaskState.RUNNING)

@@ -8,14 +8,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.skep.api.SkepException;
-import org.skep.control.server.node.NodeOperations;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
-import org.skep.protocol.session.MessageSink;
-import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 
@@ -33,7 +33,7 @@ final class NodeCall implements MessageSink<FromNode>, AutoCloseable {
     }
 
     static NodeCall start(NodeRequestBroker broker, Node node, ReachRequest.Builder request) {
-        NodeCall call = new NodeCall(NodeOperations.name(node));
+        NodeCall call = new NodeCall(Names.of(node));
         call.requests = broker.ask(node.getId(), request.build(), call);
         return call;
     }

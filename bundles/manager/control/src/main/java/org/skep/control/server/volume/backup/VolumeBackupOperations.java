@@ -14,10 +14,10 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.exec.TaskAccessOperations;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
@@ -141,7 +141,7 @@ public final class VolumeBackupOperations {
             VolumeBackupRun run = BackupRuns.active(volume)
                     .orElseThrow(() -> SkepException.state(
                             "NO_BACKUP_RUNNING",
-                            "volume " + VolumeLocations.name(volume) + " has no backup or restore in progress",
+                            "volume " + Names.of(volume) + " has no backup or restore in progress",
                             ""));
             tx.update(
                     run.getState() == VolumeBackupRun.State.QUEUED
@@ -175,7 +175,7 @@ public final class VolumeBackupOperations {
                 taskAccess.broker(), node, ReachRequest.newBuilder().setVolumeBackup(step))) {
             FromNode response = call.await(LIST_TIMEOUT)
                     .orElseThrow(() -> SkepException.state(
-                            "BACKUP_TIMEOUT", "node " + NodeOperations.name(node) + " did not list the snapshots", ""));
+                            "BACKUP_TIMEOUT", "node " + Names.of(node) + " did not list the snapshots", ""));
             return call.stepResult(response).getSnapshotsList();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -202,9 +202,8 @@ public final class VolumeBackupOperations {
     private VolumeBackupRun queue(Transaction tx, Volume volume, VolumeBackupRun.Builder run) {
         BackupRuns.active(volume).ifPresent(active -> {
             throw SkepException.state(
-                    "VOLUME_BUSY",
-                    "volume " + VolumeLocations.name(volume) + " is busy: a " + BackupRuns.noun(active)
-                            + " is in progress",
+                    ErrorCodes.VOLUME_BUSY,
+                    "volume " + Names.of(volume) + " is busy: a " + BackupRuns.noun(active) + " is in progress",
                     "try again when it has finished, or end it with \"volume backup --cancel\"");
         });
         VolumeLease.requireIdle(volume);
@@ -216,8 +215,7 @@ public final class VolumeBackupOperations {
     private static SnapshotSelection.Builder withDefaults(View view, Volume volume, SnapshotSelection requested) {
         String target = targetName(volume, requested.getTarget());
         new BackupTargets(view).secret(target);
-        String source =
-                requested.getSourceVolume().isEmpty() ? VolumeLocations.name(volume) : requested.getSourceVolume();
+        String source = requested.getSourceVolume().isEmpty() ? Names.of(volume) : requested.getSourceVolume();
         // The name becomes part of the repository's path.
         NameValidator.checkVolume(source);
         String snapshot = requested.getSnapshot().equals("latest") ? "" : requested.getSnapshot();

@@ -1,0 +1,33 @@
+package org.skep.protocol;
+
+/** Returns the names by which users know the swarm's objects. For tasks, see {@link TaskNames}. */
+public final class Names {
+
+    private Names() {}
+
+    /** Returns the host name, or the ID of a node that has not described itself yet. */
+    public static String of(Node node) {
+        String hostname = node.getDescription().getHostname();
+        return hostname.isEmpty() ? node.getId() : hostname;
+    }
+
+    public static String of(Service service) {
+        return service.getSpec().getAnnotations().getName();
+    }
+
+    public static String of(Network network) {
+        return network.getSpec().getAnnotations().getName();
+    }
+
+    public static String of(Volume volume) {
+        return volume.getSpec().getAnnotations().getName();
+    }
+
+    public static String of(Secret secret) {
+        return secret.getSpec().getAnnotations().getName();
+    }
+
+    public static String of(Config config) {
+        return config.getSpec().getAnnotations().getName();
+    }
+}
