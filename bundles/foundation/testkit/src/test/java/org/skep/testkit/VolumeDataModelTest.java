@@ -26,6 +26,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSummary;
+import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.volume.RelocatePolicy;
@@ -300,7 +301,11 @@ class VolumeDataModelTest {
                     .filter(host -> host.data != null && !host.external)
                     .flatMap(host -> host.data.writes().stream())
                     .toList();
-            if (run("volume rm", () -> swarm.volumes.remove(VOLUME, Set.of()))) {
+            if (run(
+                    "volume rm",
+                    () -> swarm.volumes.remove(RemoveVolumeRequest.newBuilder()
+                            .setReference(VOLUME)
+                            .build()))) {
                 named.addAll(writes);
                 recordsLost = true;
                 upToDate.clear();

@@ -1,9 +1,9 @@
 package org.skep.control;
 
 import java.util.List;
-import java.util.Set;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.control.UpdateVolumeRequest;
 
 /** Manages swarm-wide volume definitions: a name, a driver and its options. References are a name or an ID. */
@@ -28,11 +28,10 @@ public interface Volumes {
      * @return one line for each node on which data could not be deleted
      */
     default List<String> remove(String reference) {
-        return remove(reference, Set.of());
+        return remove(RemoveVolumeRequest.newBuilder().setReference(reference).build());
     }
 
-    /** @param externalNodeIds the nodes on which to delete even an engine volume that Skep did not create */
-    List<String> remove(String reference, Set<String> externalNodeIds);
+    List<String> remove(RemoveVolumeRequest request);
 
     /**
      * Asks the nodes for their copies of the volumes, and returns the volumes with those locations.

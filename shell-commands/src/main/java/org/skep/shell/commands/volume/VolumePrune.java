@@ -3,6 +3,7 @@ package org.skep.shell.commands.volume;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -87,8 +88,13 @@ public final class VolumePrune implements ShellCommand {
                 throw SkepException.user("CANCELLED", "volume prune has been cancelled", "");
             }
         }
+        Map<String, Volume> listed = volumes.stream().collect(Collectors.toMap(Names::of, volume -> volume));
         return new Pruner("Deleted Volumes:")
-                .prune(volumes.stream().map(Names::of).toList(), new VolumeRemover(control, session)::remove);
+                .prune(volumes.stream().map(Names::of).toList(), name -> new VolumeRemover(control, session)
+                        .remove(
+                                force
+                                        ? VolumeRemover.allCopies(name)
+                                        : VolumeRemover.onlyListedCopies(listed.get(name))));
     }
 
     private static Volume withoutKeptCopies(Volume volume) {

@@ -1,32 +1,37 @@
 package org.skep.shell.commands.volume;
 
-import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
+import org.skep.protocol.Names;
+import org.skep.protocol.Volume;
+import org.skep.protocol.control.RemoveVolumeRequest;
+import org.skep.protocol.volume.VolumeLocation;
 
 /** Removes volumes, and warns if data may be left on a node. */
 public record VolumeRemover(Control control, Session session) {
 
-    public void remove(String reference) {
-        remove(reference, any -> true);
+    /** Returns a request that deletes no data besides the copies that the volume lists. */
+    public static RemoveVolumeRequest.Builder onlyListedCopies(Volume listed) {
+        return RemoveVolumeRequest.newBuilder()
+                .setReference(Names.of(listed))
+                .setListed(RemoveVolumeRequest.ListedCopies.newBuilder()
+                        .addAllNodeIds(listed.getLocationsList().stream()
+                                .map(VolumeLocation::getNodeId)
+                                .toList()));
+    }
+
+    static RemoveVolumeRequest.Builder allCopies(String reference) {
+        return RemoveVolumeRequest.newBuilder().setReference(reference);
+    }
+
+    void remove(RemoveVolumeRequest.Builder request) {
+        remove(request, any -> true);
     }
 
     /** @param shouldWarn selects the reasons for leftover data that cause a warning */
-    public void remove(String reference, Predicate<String> shouldWarn) {
-        warn(
-                reference,
-                control.volumes().remove(reference).stream().filter(shouldWarn).toList());
-    }
-
-    /** @param nodeIds the nodes on which to delete even an engine volume that Skep did not create */
-    void removeWithExternal(String reference, Set<String> nodeIds) {
-        warn(reference, control.volumes().remove(reference, nodeIds));
-    }
-
-    private void warn(String reference, List<String> reasonsForLeftoverData) {
-        reasonsForLeftoverData.forEach(reason ->
-                session.err().println("WARNING! Data of volume " + reference + " may be left on a node: " + reason));
+    public void remove(RemoveVolumeRequest.Builder request, Predicate<String> shouldWarn) {
+        control.volumes().remove(request.build()).stream().filter(shouldWarn).forEach(reason -> session.err()
+                .println("WARNING! Data of volume " + request.getReference() + " may be left on a node: " + reason));
     }
 }

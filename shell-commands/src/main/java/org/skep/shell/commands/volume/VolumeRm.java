@@ -2,7 +2,6 @@ package org.skep.shell.commands.volume;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -19,6 +18,7 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
+import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.ObjectRemover;
@@ -73,16 +73,25 @@ public final class VolumeRm implements ShellCommand {
         if (!listed.isEmpty() && !confirm(listed, session)) {
             throw SkepException.user("CANCELLED", "volume rm has been cancelled", "");
         }
-        return new ObjectRemover(force).removeEach(references, reference -> {
-            Set<String> confirmedNodeIds = listed.stream()
-                    .filter(volume ->
-                            Names.of(volume).equals(reference) || volume.getId().equals(reference))
-                    .flatMap(volume -> volume.getLocationsList().stream())
-                    .filter(copy -> copy.getData().getExternal())
-                    .map(VolumeLocation::getNodeId)
-                    .collect(Collectors.toSet());
-            new VolumeRemover(control, session).removeWithExternal(reference, confirmedNodeIds);
-        });
+        VolumeRemover remover = new VolumeRemover(control, session);
+        return new ObjectRemover(force)
+                .removeEach(
+                        references,
+                        reference -> remover.remove(
+                                force ? VolumeRemover.allCopies(reference) : confirmed(reference, listed)));
+    }
+
+    private static RemoveVolumeRequest.Builder confirmed(String reference, List<Volume> listed) {
+        Volume volume = listed.stream()
+                .filter(each -> Names.of(each).equals(reference) || each.getId().equals(reference))
+                .findFirst()
+                .orElse(Volume.getDefaultInstance());
+        return VolumeRemover.onlyListedCopies(volume)
+                .setReference(reference)
+                .addAllExternalNodeIds(volume.getLocationsList().stream()
+                        .filter(copy -> copy.getData().getExternal())
+                        .map(VolumeLocation::getNodeId)
+                        .toList());
     }
 
     private Optional<Volume> find(String reference) {

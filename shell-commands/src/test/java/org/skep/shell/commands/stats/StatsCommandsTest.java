@@ -61,8 +61,8 @@ class StatsCommandsTest {
 
     @Test
     void showsRatesSortedByCpu() {
-        control.reach.usages.add(List.of(usage(ONE, 10, 100), usage(TWO, 10, 0), usage(TEN, 10, 0)));
-        control.reach.usages.add(List.of(usage(ONE, 12, 150), usage(TWO, 12, 3_000)));
+        control.taskAccess.usages.add(List.of(usage(ONE, 10, 100), usage(TWO, 10, 0), usage(TEN, 10, 0)));
+        control.taskAccess.usages.add(List.of(usage(ONE, 12, 150), usage(TWO, 12, 3_000)));
 
         assertThat(CommandRunner.print(top("--no-stream", "web")).lines().map(line -> line.replaceAll(" {2,}", " | ")))
                 .containsExactly(
@@ -70,14 +70,14 @@ class StatsCommandsTest {
                         "web.2 | host1 | 150.00% | 3MiB / 64MiB | 4.69% | 1.26kB / 999B | 12.3MB / 0B | 4",
                         "web.1 | host1 | 2.50% | 3MiB / 64MiB | 4.69% | 1.26kB / 999B | 12.3MB / 0B | 4",
                         "web.10 | host1 | -- | -- / -- | -- | -- / -- | -- / -- | --");
-        assertThat(control.reach.usageRequests).containsExactly(List.of(TEN, TWO, ONE), List.of(TEN, TWO, ONE));
+        assertThat(control.taskAccess.usageRequests).containsExactly(List.of(TEN, TWO, ONE), List.of(TEN, TWO, ONE));
     }
 
     @Test
     void tracksAddedAndRemovedTasks() throws InterruptedException {
-        control.reach.usages.add(List.of(usage(ONE, 10, 100)));
-        control.reach.usages.add(List.of(usage(ONE, 11, 1_100)));
-        control.reach.usages.add(List.of(usage(TWO, 12, 0)));
+        control.taskAccess.usages.add(List.of(usage(ONE, 10, 100)));
+        control.taskAccess.usages.add(List.of(usage(ONE, 11, 1_100)));
+        control.taskAccess.usages.add(List.of(usage(TWO, 12, 0)));
         Outcome.Frames frames = ((Outcome.Live) stats("--format", "{{.Name}}")).frames();
 
         assertThat(CommandRunner.print(frames.next().orElseThrow())).contains("web.1", "100.00%");
@@ -90,14 +90,14 @@ class StatsCommandsTest {
 
     @Test
     void samplesOnlyNamedTasks() throws InterruptedException {
-        control.reach.usages.add(List.of());
-        control.reach.usages.add(List.of());
+        control.taskAccess.usages.add(List.of());
+        control.taskAccess.usages.add(List.of());
         Outcome.Frames frames = ((Outcome.Live) stats(TWO)).frames();
         Optional<Outcome> first = frames.next();
         assertThat(CommandRunner.print(first.orElseThrow())).contains("web.2").doesNotContain("web.1");
         control.tasks.clear();
         assertThat(CommandRunner.print(frames.next().orElseThrow())).doesNotContain("web");
-        assertThat(control.reach.usageRequests).containsExactly(List.of(TWO), List.of(TWO));
+        assertThat(control.taskAccess.usageRequests).containsExactly(List.of(TWO), List.of(TWO));
         assertThatThrownBy(() -> stats("nothing")).isInstanceOf(SkepException.class);
         assertThatThrownBy(() -> top("nothing")).isInstanceOf(SkepException.class);
     }

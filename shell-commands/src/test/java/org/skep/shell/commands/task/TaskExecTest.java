@@ -29,7 +29,7 @@ import org.skep.shell.commands.testing.Fakes;
 class TaskExecTest {
 
     private final FakeControl control = new FakeControl();
-    private final FakeTaskAccess reach = control.reach;
+    private final FakeTaskAccess reach = control.taskAccess;
     private final FakeSession session = new FakeSession();
 
     private Outcome run(String... words) {

@@ -57,6 +57,7 @@ import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserChangeResult;
 import org.skep.protocol.control.Explanation;
+import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.control.TaskCounts;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.reach.NetworkPath;
@@ -98,7 +99,7 @@ public final class FakeControl implements Control {
     public final List<String> networksInUseBriefly = new ArrayList<>();
 
     public final List<UpdateVolumeRequest> volumeUpdates = new ArrayList<>();
-    public final List<String> confirmedExternalNodeIds = new ArrayList<>();
+    public final List<RemoveVolumeRequest> volumeRemovals = new ArrayList<>();
     public final List<Volume> volumes = new ArrayList<>();
     public final Set<String> mountedVolumes = new HashSet<>();
     /** The names of volumes whose removal fails with a lost leader. */
@@ -454,8 +455,9 @@ public final class FakeControl implements Control {
             }
 
             @Override
-            public List<String> remove(String reference, Set<String> externalNodeIds) {
-                confirmedExternalNodeIds.addAll(externalNodeIds);
+            public List<String> remove(RemoveVolumeRequest request) {
+                String reference = request.getReference();
+                volumeRemovals.add(request);
                 Volume volume = get(reference);
                 if (mountedVolumes.contains(name(volume, v -> v.getSpec().getAnnotations()))) {
                     throw SkepException.state(ErrorCodes.IN_USE, "volume " + reference + " is in use", "");

@@ -106,14 +106,16 @@ class VolumeCommandsTest {
     void deletesEngineVolumesOnlyAfterAsking() {
         givenData(volume -> volume);
         CommandRunner.run(new VolumeRm(control), session, "--force", "data");
-        assertThat(control.confirmedExternalNodeIds).isEmpty();
+        assertThat(control.volumeRemovals.get(0).getExternalNodeIdsList()).isEmpty();
+        assertThat(control.volumeRemovals.get(0).hasListed()).isFalse();
 
         givenData(volume -> volume);
         CommandRunner.run(new VolumeRm(control), session.typing("y"), "data");
         assertThat(session.stderr())
                 .contains(
                         "data on alpha: 1.26MB, modified 3 hours ago, a volume of the Docker Engine that Skep did not create");
-        assertThat(control.confirmedExternalNodeIds).containsExactly("n1");
+        assertThat(control.volumeRemovals.get(1).getExternalNodeIdsList()).containsExactly("n1");
+        assertThat(control.volumeRemovals.get(1).getListed().getNodeIdsList()).containsExactly("n1");
     }
 
     @Test

@@ -3,7 +3,6 @@ package org.skep.control.client;
 import static org.skep.control.client.LeaderStub.reference;
 
 import java.util.List;
-import java.util.Set;
 import org.skep.control.Volumes;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
@@ -32,13 +31,8 @@ record VolumesClient(LeaderStub api) implements Volumes {
         return api.call(leader -> leader.createVolume(spec));
     }
 
-    /** Returns one line for each node on which the data of the volume could not be deleted. */
     @Override
-    public List<String> remove(String reference, Set<String> externalNodeIds) {
-        RemoveVolumeRequest request = RemoveVolumeRequest.newBuilder()
-                .setReference(reference)
-                .addAllExternalNodeIds(externalNodeIds)
-                .build();
+    public List<String> remove(RemoveVolumeRequest request) {
         return api.call(leader -> leader.removeVolume(request)).getLeftList();
     }
 

@@ -5,7 +5,6 @@ import static org.skep.control.server.ManagerFixture.assertRefused;
 import static org.skep.control.testing.Users.ANN;
 
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -21,6 +20,7 @@ import org.skep.control.server.service.TaskOperations;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.control.testing.FakeConsensus;
 import org.skep.protocol.Service;
+import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.store.Proposer;
 
 class ManagerStoreTest {
@@ -47,7 +47,7 @@ class ManagerStoreTest {
         assertRefused("NOT_A_MANAGER", hint, () -> new NetworkOperations(outside, manager.drivers)
                 .create(ManagerFixture.network("a")));
         assertRefused("NOT_A_MANAGER", hint, () -> new VolumeOperations(outside, manager.drivers, manager.taskAccess)
-                .remove("a", Set.of()));
+                .remove(RemoveVolumeRequest.newBuilder().setReference("a").build()));
         assertRefused("NOT_A_MANAGER", hint, () -> new ServiceWatches(outside).follow(Service.getDefaultInstance()));
     }
 

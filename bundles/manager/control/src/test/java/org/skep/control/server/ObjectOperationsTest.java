@@ -11,7 +11,6 @@ import static org.skep.control.testing.Users.ANN;
 
 import com.google.protobuf.ByteString;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,6 +50,7 @@ import org.skep.protocol.Version;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.control.RelabelRequest;
+import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.placement.ConstraintRejection;
 
 class ObjectOperationsTest {
@@ -148,20 +148,40 @@ class ObjectOperationsTest {
             services.create(web.build(), ANN);
             TaskSpec mounting = web.getTask();
 
-            assertRefused("IN_USE", "service web", () -> volumes.remove("data", Set.of()));
+            assertRefused(
+                    "IN_USE",
+                    "service web",
+                    () -> volumes.remove(RemoveVolumeRequest.newBuilder()
+                            .setReference("data")
+                            .build()));
             services.remove("web");
             manager.givenTask(
                     ManagerFixture.task("t1", "s", "web", 1, TaskState.RUNNING).setSpec(mounting));
-            assertRefused("IN_USE", "task web.1.t1", () -> volumes.remove(data.getId(), Set.of()));
+            assertRefused(
+                    "IN_USE",
+                    "task web.1.t1",
+                    () -> volumes.remove(RemoveVolumeRequest.newBuilder()
+                            .setReference(data.getId())
+                            .build()));
             rejected("t1");
-            assertRefused("IN_USE_BRIEFLY", "until web.1.t1 has ended", () -> volumes.remove("data", Set.of()));
+            assertRefused(
+                    "IN_USE_BRIEFLY",
+                    "until web.1.t1 has ended",
+                    () -> volumes.remove(RemoveVolumeRequest.newBuilder()
+                            .setReference("data")
+                            .build()));
             manager.store.write(tx -> tx.update(tx.tasks().get("t1").orElseThrow().toBuilder()
                     .setStatus(ManagerFixture.task("t1", "s", "web", 1, TaskState.SHUTDOWN)
                             .getStatus())
                     .build()));
-            volumes.remove("data", Set.of());
+            volumes.remove(RemoveVolumeRequest.newBuilder().setReference("data").build());
             assertThat(volumes.list()).isEmpty();
-            assertRefused("NOT_FOUND", "no such volume: data", () -> volumes.remove("data", Set.of()));
+            assertRefused(
+                    "NOT_FOUND",
+                    "no such volume: data",
+                    () -> volumes.remove(RemoveVolumeRequest.newBuilder()
+                            .setReference("data")
+                            .build()));
         }
     }
 

@@ -16,10 +16,12 @@ import org.skep.api.runtime.NodeContainers;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
 import org.skep.protocol.Names;
+import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.shell.commands.volume.VolumeRemover;
@@ -142,13 +144,17 @@ public record ComposeProjects(
 
     /** Removes a project's volumes, and continues after a failure. The outcome has one line for each volume. */
     public Outcome removeVolumes(String project) {
-        String hostname = control.nodes().get("self").getDescription().getHostname();
+        Node self = control.nodes().get("self");
+        String hostname = self.getDescription().getHostname();
         // Removing a volume reports each node that may still have its data. Warn only about this node, because a
         // project's volumes have data only on the node that runs the project.
         Predicate<String> mentionsThisNode = Pattern.compile("(?<![\\w.-])" + Pattern.quote(hostname) + "(?![\\w-])")
                 .asPredicate();
         return Outcome.each(volumes(project).stream().map(Names::of).toList(), volume -> {
-            new VolumeRemover(control, session).remove(volume, mentionsThisNode);
+            RemoveVolumeRequest.Builder request =
+                    VolumeRemover.onlyListedCopies(control.volumes().get(volume));
+            request.getListedBuilder().addNodeIds(self.getId());
+            new VolumeRemover(control, session).remove(request, mentionsThisNode);
             return Outcome.text("Removing volume " + volume);
         });
     }

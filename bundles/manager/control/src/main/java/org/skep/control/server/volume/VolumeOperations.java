@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -37,6 +36,7 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.FindVolumeCopiesRequest;
+import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.control.VolumeList;
 import org.skep.protocol.control.VolumeRemoval;
@@ -79,9 +79,9 @@ public final class VolumeOperations {
                 .build());
         api.addUnary(ControlGrpc.getGetVolumeMethod(), call -> get(call.getReference()));
         api.addCreate(ControlGrpc.getCreateVolumeMethod(), this::create);
-        api.addUnary(ControlGrpc.getRemoveVolumeMethod(), call -> VolumeRemoval.newBuilder()
-                .addAllLeft(remove(call.getReference(), Set.copyOf(call.getExternalNodeIdsList())))
-                .build());
+        api.addUnary(
+                ControlGrpc.getRemoveVolumeMethod(),
+                call -> VolumeRemoval.newBuilder().addAllLeft(remove(call)).build());
         api.addUnary(ControlGrpc.getUpdateVolumeMethod(), this::update);
         api.addUnary(ControlGrpc.getMoveVolumeMethod(), call -> VolumeList.newBuilder()
                 .addAllVolumes(move(call.getReference(), call.getNode()))
@@ -224,16 +224,15 @@ public final class VolumeOperations {
     /**
      * Deletes the data on the nodes before the volume object, so that an interrupted removal can be repeated.
      *
-     * @param externalNodeIds the nodes on which to delete even an engine volume that Skep did not create
      * @return one line for each node on which data could not be deleted
      */
-    public List<String> remove(String reference, Set<String> externalNodeIds) {
+    public List<String> remove(RemoveVolumeRequest request) {
         View view = store.view();
-        Volume volume = find(view, reference);
+        Volume volume = find(view, request.getReference());
         store.requireLeader();
         VolumeLease.requireIdle(volume);
         checkUnused(view, volume);
-        List<String> warnings = new VolumeDataRemover(volume, view).delete(taskAccess.broker(), externalNodeIds);
+        List<String> warnings = new VolumeDataRemover(volume, view).delete(taskAccess.broker(), request);
         store.update(tx -> {
             tx.volumes().get(volume.getId()).ifPresent(VolumeLease::requireIdle);
             checkUnused(tx, volume);

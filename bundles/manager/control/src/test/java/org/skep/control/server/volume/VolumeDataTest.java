@@ -11,11 +11,12 @@ import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.ManagerFixture;
 import org.skep.protocol.FeatureLevel;
@@ -29,6 +30,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSummary;
 import org.skep.protocol.control.FindVolumeCopiesRequest;
+import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
@@ -247,7 +249,11 @@ class VolumeDataTest {
         }
         swarm.volumes.move("data", "host-b");
         assertRefused("VOLUME_BUSY", "a move is in progress", () -> swarm.volumes.move("data", "host-b"));
-        assertRefused("VOLUME_BUSY", "a move is in progress", () -> swarm.volumes.remove("data", Set.of()));
+        assertRefused(
+                "VOLUME_BUSY",
+                "a move is in progress",
+                () -> swarm.volumes.remove(
+                        RemoveVolumeRequest.newBuilder().setReference("data").build()));
     }
 
     @Test
@@ -396,7 +402,10 @@ class VolumeDataTest {
             tx.delete(Kind.SERVICE, "s");
         });
 
-        swarm.volumes.remove("data", Set.of("a"));
+        swarm.volumes.remove(RemoveVolumeRequest.newBuilder()
+                .setReference("data")
+                .addExternalNodeIds("a")
+                .build());
 
         assertThat(swarm.nodes.content).containsOnlyKeys("b");
     }
@@ -459,7 +468,9 @@ class VolumeDataTest {
         assertRefused(
                 "NOT_FOUND",
                 "no such volume",
-                () -> swarm.volumes.remove(swarm.volume().getId().substring(0, 2), Set.of()));
+                () -> swarm.volumes.remove(RemoveVolumeRequest.newBuilder()
+                        .setReference(swarm.volume().getId().substring(0, 2))
+                        .build()));
     }
 
     @Test
@@ -475,6 +486,33 @@ class VolumeDataTest {
                 .containsExactly("host-a CURRENT " + swarm.acknowledged.length(), "host-b OUTDATED 5");
         assertThat(swarm.volumes.findCopies(request.setOnlyUnused(true).build()))
                 .isEmpty();
+    }
+
+    @Test
+    void removalKeepsDataThatThePromptDidNotList() throws InterruptedException {
+        swarm.searched().nodes.content.put("b", "other");
+        swarm.store.write(tx -> {
+            tx.delete(Kind.TASK, "t");
+            tx.delete(Kind.SERVICE, "s");
+        });
+        RemoveVolumeRequest request = RemoveVolumeRequest.newBuilder()
+                .setReference("data")
+                .setListed(RemoveVolumeRequest.ListedCopies.newBuilder().addNodeIds("a"))
+                .build();
+        AtomicBoolean slow = new AtomicBoolean();
+        swarm.nodes.onStep = node -> {
+            if (node.equals("b") && slow.getAndSet(false)) {
+                throw SkepException.state(ErrorCodes.UNREACHABLE, "timed out", "");
+            }
+        };
+
+        assertRefused(
+                "VOLUME_UNCHANGED", "node host-b has data that was not listed", () -> swarm.volumes.remove(request));
+        assertThat(swarm.nodes.content).containsOnlyKeys("a", "b");
+
+        slow.set(true);
+        assertThat(swarm.volumes.remove(request)).containsExactly("node host-b did not report its data");
+        assertThat(swarm.nodes.content).containsOnlyKeys("b");
     }
 
     @Test

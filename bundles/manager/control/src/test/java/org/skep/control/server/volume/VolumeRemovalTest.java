@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +23,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
@@ -92,7 +92,9 @@ class VolumeRemovalTest {
     void everyNodeDeletesItsData() {
         nodes.answers.put("n1", VolumeAnswer.getDefaultInstance());
         nodes.answers.put("n2", VolumeAnswer.getDefaultInstance());
-        assertThat(volumes.remove("data", Set.of())).isEmpty();
+        assertThat(volumes.remove(
+                        RemoveVolumeRequest.newBuilder().setReference("data").build()))
+                .isEmpty();
         assertThat(volumes.list()).isEmpty();
         assertThat(nodes.requests)
                 .hasSize(2)
@@ -129,9 +131,13 @@ class VolumeRemovalTest {
         });
 
         if (kept) {
-            assertRefused("IN_USE", "in use by service db", () -> volumes.remove(name, Set.of()));
+            assertRefused(
+                    "IN_USE",
+                    "in use by service db",
+                    () -> volumes.remove(
+                            RemoveVolumeRequest.newBuilder().setReference(name).build()));
         } else {
-            volumes.remove(name, Set.of());
+            volumes.remove(RemoveVolumeRequest.newBuilder().setReference(name).build());
         }
 
         assertThat(manager.store.view().volumes().named(name).isPresent()).isEqualTo(kept);
@@ -141,7 +147,9 @@ class VolumeRemovalTest {
     void reportsDataLeftOnNodes() {
         nodes.answers.put(
                 "n1", VolumeAnswer.newBuilder().setProblem("permission denied").build());
-        assertThat(volumes.remove("data", Set.of())).containsExactly("alpha: permission denied", "node n2 is down");
+        assertThat(volumes.remove(
+                        RemoveVolumeRequest.newBuilder().setReference("data").build()))
+                .containsExactly("alpha: permission denied", "node n2 is down");
         assertThat(volumes.list()).isEmpty();
     }
 
@@ -150,7 +158,11 @@ class VolumeRemovalTest {
         manager.givenTask(ManagerFixture.task("t1", "s", "web", 1, TaskState.SHUTDOWN));
         nodes.answers.put("n1", VolumeAnswer.getDefaultInstance());
         nodes.answers.put("n2", VolumeAnswer.newBuilder().addTaskIds("t1").build());
-        assertRefused("IN_USE_BRIEFLY", "until web.1.t1 has ended", () -> volumes.remove("data", Set.of()));
+        assertRefused(
+                "IN_USE_BRIEFLY",
+                "until web.1.t1 has ended",
+                () -> volumes.remove(
+                        RemoveVolumeRequest.newBuilder().setReference("data").build()));
         assertThat(volumes.list()).hasSize(1);
     }
 }
