@@ -1,21 +1,11 @@
 package org.skep.agent.task;
 
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.skep.agent.DependencyUnavailableException;
-import org.skep.agent.DriverRegistry;
 import org.skep.agent.InterruptibleWork;
-import org.skep.agent.log.LogArchiver;
-import org.skep.agent.network.NetworkMapCache;
-import org.skep.agent.secret.TaskSecretFiles;
 import org.skep.agent.task.TaskStateMachine.Action;
 import org.skep.agent.task.TaskStateMachine.Outcome;
-import org.skep.api.SkepException;
-import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskExit;
 import org.skep.protocol.Task;
@@ -38,72 +28,62 @@ public final class TaskManager {
     /** How long a node that leaves its swarm waits for an unavailable engine. */
     private static final Duration ABANDON_TIMEOUT = Duration.ofSeconds(10);
 
-    /**
-     * The dependencies that all task managers of an agent share.
-     *
-     * @param awaitingDrivers whether the daemon has just started, so that more drivers may yet register
-     */
-    public record Context(
-            Loop loop,
-            ExecutorService blockingExecutor,
-            Clock clock,
-            DriverRegistry drivers,
-            TaskAttachments attachments,
-            NetworkMapCache networks,
-            TemplateExpander expander,
-            TaskSecretFiles secretFiles,
-            LogArchiver logArchiver,
-            BooleanSupplier awaitingDrivers) {}
+    /** Whether the task stays on this node. The phase never decreases. */
+    private enum Phase {
+        ASSIGNED,
+        REMOVING,
+        /** The node leaves its swarm, so the removal does not wait for missing drivers. */
+        ABANDONING,
+        /** The removal no longer waits for an unavailable engine either. */
+        ABANDON_TIMED_OUT,
+        CLOSED
+    }
 
-    private final Context context;
+    /** An action that runs on a worker thread. */
+    private static final class RunningAction {
+        final InterruptibleWork<Outcome> work;
+
+        /** An action that stops or removes the task is not cancelled, because repeating it would send a second stop signal. */
+        final boolean terminates;
+
+        boolean taskChanged;
+
+        RunningAction(InterruptibleWork<Outcome> work, boolean terminates) {
+            this.work = work;
+            this.terminates = terminates;
+        }
+    }
+
+    private final TaskContext context;
     private final TaskRecord record;
     private final ControllerHandle controllerHandle;
+    private final TaskActions actions;
     private final ConnectionDrain drain;
     private final Consumer<TaskStatus> onStatusChange;
     private final Runnable onRemoved;
 
-    private Optional<InterruptibleWork<Outcome>> currentAction = Optional.empty();
-    /** The task was updated while an action was running. */
-    private boolean changedDuringAction;
-    /**
-     * Whether the current action stops or removes the task. Such an action is not cancelled, because repeating it would
-     * send a second stop signal.
-     */
-    private boolean terminating;
+    private Phase phase = Phase.ASSIGNED;
+    private Optional<RunningAction> running = Optional.empty();
 
-    private boolean watchingForExit;
-    /**
-     * Whether this daemon run has found the task's container or process running. If so, a host reboot has not ended the
-     * task.
-     */
+    /** Whether this daemon run has found the task's container or process running, so that no reboot has ended the task. */
     private boolean adopted;
 
-    private boolean preparedInThisRun;
-    private boolean startedInThisRun;
     /** The controller was created with outdated registry credentials. */
     private boolean credentialsChanged;
 
-    /** The task has terminated, and its container is known to be stopped. */
-    private volatile boolean cleanedUp;
-
-    private volatile boolean logArchived;
-
-    private boolean removing;
-    private boolean abandoning;
-    private boolean abandonTimedOut;
-    private volatile String leftoverReason = "";
     private String lastWarning = "";
-    private boolean closed;
     private Loop.Timer retry = () -> {};
 
     /**
      * @param onStatusChange called on the loop with every new status
      * @param onRemoved called on the loop once the task is removed from this node
      */
-    public TaskManager(Context context, TaskRecord record, Consumer<TaskStatus> onStatusChange, Runnable onRemoved) {
+    public TaskManager(
+            TaskContext context, TaskRecord record, Consumer<TaskStatus> onStatusChange, Runnable onRemoved) {
         this.context = context;
         this.record = record;
         this.controllerHandle = new ControllerHandle(context.drivers(), record);
+        this.actions = new TaskActions(context, record, controllerHandle);
         this.drain = new ConnectionDrain(context.loop(), context.networks(), context.attachments());
         this.onStatusChange = onStatusChange;
         this.onRemoved = onRemoved;
@@ -127,8 +107,8 @@ public final class TaskManager {
                 builder.getTaskBuilder().setDesiredState(assigned.getDesiredState());
                 return builder;
             });
-            if (assigned.getDesiredState().getNumber() >= TaskState.SHUTDOWN_VALUE && !terminating) {
-                cancelAction();
+            if (assigned.getDesiredState().getNumber() >= TaskState.SHUTDOWN_VALUE) {
+                cancelUnlessTerminating();
             }
         }
         credentialsChanged |= TaskRegistryAuth.update(record, assigned);
@@ -137,10 +117,8 @@ public final class TaskManager {
 
     /** Stops the task and removes all its resources from this node. */
     public void remove() {
-        removing = true;
-        if (!terminating) {
-            cancelAction();
-        }
+        enter(Phase.REMOVING);
+        cancelUnlessTerminating();
         advance();
     }
 
@@ -148,14 +126,14 @@ public final class TaskManager {
      * Like {@link #remove}, but does not wait for missing drivers, and waits only briefly for an unavailable engine.
      */
     public void abandon() {
-        abandoning = true;
-        context.loop().after(ABANDON_TIMEOUT, () -> abandonTimedOut = true);
+        enter(Phase.ABANDONING);
+        context.loop().after(ABANDON_TIMEOUT, () -> enter(Phase.ABANDON_TIMED_OUT));
         remove();
     }
 
     /** Returns why an abandoned task could not be removed completely, or an empty string if the task was removed. */
     public String leftoverReason() {
-        return leftoverReason;
+        return actions.leftoverReason();
     }
 
     /**
@@ -166,10 +144,7 @@ public final class TaskManager {
     public boolean driversChanged() {
         boolean runtimeRemoved = controllerHandle.closeIfDriverChanged();
         if (runtimeRemoved) {
-            watchingForExit = false;
-            preparedInThisRun = false;
-            startedInThisRun = false;
-            cleanedUp = false;
+            actions.onRuntimeRemoved();
             // Cancel the current action, which would otherwise wait forever for the removed driver.
             cancelAction();
         }
@@ -179,7 +154,7 @@ public final class TaskManager {
 
     /** Releases the task's controller. The task keeps running. */
     public void close() {
-        closed = true;
+        enter(Phase.CLOSED);
         cancelAction();
         controllerHandle.close();
     }
@@ -189,22 +164,14 @@ public final class TaskManager {
         return status().getState() == TaskState.RUNNING && record.hostRestarted();
     }
 
-    /**
-     * Whether the task can have log lines. A STARTING task can, because a task stays in that state until it is healthy.
-     *
-     * <p>If the task was prepared before the daemon restarted, its container may be replaced before it starts. To avoid
-     * following the old container, {@code follow} then requires the state RUNNING.
-     */
+    /** See {@link TaskActions#hasLog}. */
     public boolean hasLog(boolean follow) {
-        TaskState firstStateWithLog = follow && !preparedInThisRun ? TaskState.RUNNING : TaskState.STARTING;
-        return status().getState().getNumber() >= firstStateWithLog.getNumber()
-                && status().getState() != TaskState.REJECTED
-                && task().getSpec().hasContainer();
+        return actions.hasLog(follow);
     }
 
     /** Whether the task is being removed and its log is in the archive. The runtime may no longer have the log. */
     public boolean isLogArchived() {
-        return logArchived;
+        return actions.isLogArchived();
     }
 
     /** Returns the task's controller, for operations that do not change the task's state, such as logs and exec. */
@@ -212,44 +179,56 @@ public final class TaskManager {
         return controllerHandle;
     }
 
+    private void enter(Phase next) {
+        if (!hasReached(next)) {
+            phase = next;
+        }
+    }
+
+    private boolean hasReached(Phase other) {
+        return phase.compareTo(other) >= 0;
+    }
+
     private void cancelAction() {
-        currentAction.ifPresent(InterruptibleWork::cancel);
+        running.ifPresent(action -> action.work.cancel());
+    }
+
+    private void cancelUnlessTerminating() {
+        running.filter(action -> !action.terminates).ifPresent(action -> action.work.cancel());
     }
 
     public void advance() {
-        if (closed) {
+        if (phase == Phase.CLOSED) {
             return;
         }
-        if (currentAction.isPresent()) {
-            changedDuringAction = true;
+        if (running.isPresent()) {
+            running.get().taskChanged = true;
             return;
         }
-        changedDuringAction = false;
         retry.cancel();
-        if (removing) {
-            if (!abandoning && !drain.drained(record.content(), this::advance)) {
-                return;
+        if (hasReached(Phase.REMOVING)) {
+            boolean abandoning = hasReached(Phase.ABANDONING);
+            if (abandoning || drain.drained(record.content(), this::advance)) {
+                runInBackground(
+                        () -> actions.removeResources(abandoning), /* terminates= */ true, this::onResourcesRemoved);
             }
-            terminating = true;
-            runInBackground(this::removeResources, this::onResourcesRemoved);
             return;
         }
         Action action = TaskStateMachine.nextAction(status().getState(), task().getDesiredState());
         if (action == Action.STOP && !drain.drained(record.content(), this::advance)) {
             return;
         }
-        terminating = action == Action.STOP;
+
         switch (action) {
             case NONE -> {
-                if (TaskStateMachine.isTerminal(status().getState())
-                        && (mayHaveBeenStartedManually() || holdsAttachments())) {
-                    runInBackground(this::cleanUp, this::onCleanedUp);
+                if (TaskStateMachine.isTerminal(status().getState()) && actions.needsCleanUp()) {
+                    runInBackground(actions::cleanUp, /* terminates= */ false, this::onCleanedUp);
                 }
             }
             case ACCEPT -> handleOutcome(action, new Outcome.Done());
             case WATCH -> {
-                if (!watchingForExit) {
-                    runInBackground(() -> runAction(action), outcome -> handleOutcome(action, outcome));
+                if (!actions.isWatched()) {
+                    run(action);
                 }
             }
             default -> {
@@ -260,19 +239,9 @@ public final class TaskManager {
                     controllerHandle.reset();
                 }
                 setStatus(TaskStateMachine.statusDuring(status(), action));
-                runInBackground(() -> runAction(action), outcome -> handleOutcome(action, outcome));
+                run(action);
             }
         }
-    }
-
-    /**
-     * Whether this terminated task has a container that was not checked since the daemon started. An operator may have
-     * started the container manually; the container then runs alongside the task's replacement.
-     */
-    private boolean mayHaveBeenStartedManually() {
-        return !cleanedUp
-                && controllerHandle.current().isEmpty()
-                && !status().getContainer().getContainerId().isEmpty();
     }
 
     private void onCleanedUp(Outcome outcome) {
@@ -283,26 +252,28 @@ public final class TaskManager {
         }
     }
 
-    private boolean holdsAttachments() {
-        return record.content().getVolumePathsCount() > 0
-                || record.content().getNetworkNamesCount() > 0
-                || !record.content().getFiles().isEmpty();
+    private void run(Action action) {
+        runInBackground(() -> actions.run(action), action == Action.STOP, outcome -> handleOutcome(action, outcome));
     }
 
-    private void runInBackground(InterruptibleWork.Work<Outcome> work, Consumer<Outcome> onDone) {
+    private void runInBackground(InterruptibleWork.Work<Outcome> work, boolean terminates, Consumer<Outcome> onDone) {
         InterruptibleWork<Outcome> action =
                 new InterruptibleWork<>(() -> attempt(work), new Outcome.Interrupted(), outcome -> context.loop()
-                        .execute(() -> {
-                            currentAction = Optional.empty();
-                            if (!closed) {
-                                onDone.accept(outcome);
-                                if (changedDuringAction) {
-                                    advance();
-                                }
-                            }
-                        }));
-        currentAction = Optional.of(action);
+                        .execute(() -> onActionDone(outcome, onDone)));
+        running = Optional.of(new RunningAction(action, terminates));
         context.blockingExecutor().execute(action);
+    }
+
+    private void onActionDone(Outcome outcome, Consumer<Outcome> onDone) {
+        RunningAction done = running.orElseThrow();
+        running = Optional.empty();
+        if (phase != Phase.CLOSED) {
+            onDone.accept(outcome);
+            // An action that the outcome has started already uses the changed task.
+            if (done.taskChanged && running.isEmpty()) {
+                advance();
+            }
+        }
     }
 
     private Outcome attempt(InterruptibleWork.Work<Outcome> work) throws InterruptedException {
@@ -317,81 +288,6 @@ public final class TaskManager {
         }
     }
 
-    private Outcome runAction(Action action) throws InterruptedException {
-        switch (action) {
-            case PREPARE -> {
-                TaskRegistryAuth.requirePresent(record.content());
-                context.expander().expand(record);
-                context.attachments().attach(record);
-                context.secretFiles().provide(record);
-                controllerHandle.controller().prepare();
-                preparedInThisRun = true;
-            }
-            case START -> {
-                if (!preparedInThisRun) {
-                    // A previous daemon run prepared the task. Its container and mounts may be gone.
-                    context.attachments().attach(record);
-                    context.secretFiles().provide(record);
-                    controllerHandle.controller().prepare();
-                    preparedInThisRun = true;
-                }
-                controllerHandle.controller().start();
-                Optional<TaskExit> exit = controllerHandle.exit();
-                if (exit.isPresent()) {
-                    // The task has already exited. Do not report RUNNING, because the managers would then stop the task
-                    // that this task replaces, and start dependent services.
-                    return new Outcome.Exited(exit.get());
-                }
-                verifyNetworks();
-                context.attachments().notifyConnected(record.content());
-                startedInThisRun = true;
-            }
-            case WATCH -> {
-                if (!TaskAttachments.isAttached(record.content())) {
-                    context.attachments().attach(record);
-                }
-                if (!startedInThisRun) {
-                    if (!controllerHandle.controller().adopt()) {
-                        return new Outcome.Exited(
-                                new TaskExit(-1, "its container or process no longer exists on this node"));
-                    }
-                    context.attachments().notifyConnected(record.content());
-                }
-            }
-            case STOP -> {
-                if (wasPrepared()) {
-                    controllerHandle.controller().stop();
-                }
-            }
-            case NONE, ACCEPT -> throw new IllegalStateException(action.toString());
-        }
-        return new Outcome.Done();
-    }
-
-    /**
-     * Verifies the task's network connections. Stops the task if the check fails permanently, because a failed task
-     * must not keep running.
-     */
-    private void verifyNetworks() throws InterruptedException {
-        try {
-            context.attachments().verify(record.content());
-        } catch (SkepException e) {
-            if (!e.code().equals(RuntimeDriver.UNAVAILABLE)) {
-                controllerHandle.controller().stop();
-            }
-            throw e;
-        }
-    }
-
-    /**
-     * Whether the task has reached PREPARING and has its volumes and networks. Otherwise there is nothing to stop, and
-     * the driver might reject the task.
-     */
-    private boolean wasPrepared() {
-        return status().getState().getNumber() >= TaskState.PREPARING_VALUE
-                && TaskAttachments.isAttached(record.content());
-    }
-
     private void handleOutcome(Action action, Outcome outcome) {
         if (action == Action.STOP && outcome instanceof Outcome.Failed failed) {
             // A stop must succeed eventually, so keep retrying.
@@ -402,7 +298,7 @@ public final class TaskManager {
         if (action == Action.WATCH && outcome instanceof Outcome.Done) {
             adopted = true;
             confirmStatus();
-            watch();
+            actions.watch((controller, exit) -> context.loop().execute(() -> onExit(controller, exit)));
             return;
         }
         boolean runtimeUnavailable = outcome instanceof Outcome.Retry || outcome instanceof Outcome.Waiting;
@@ -443,19 +339,14 @@ public final class TaskManager {
         retry = context.loop().after(RETRY_DELAY, this::advance);
     }
 
-    private void watch() {
-        Optional<TaskController> watched = controllerHandle.current();
-        watchingForExit = watched.isPresent();
-        watched.ifPresent(controller ->
-                controller.exited().thenAccept(exit -> context.loop().execute(() -> onExit(controller, exit))));
-    }
-
     private void onExit(TaskController watched, TaskExit exit) {
-        if (closed || controllerHandle.current().filter(watched::equals).isEmpty()) {
+        if (phase == Phase.CLOSED
+                || controllerHandle.current().filter(watched::equals).isEmpty()) {
             return;
         }
         // A stop in progress reports its own outcome.
-        boolean stopping = task().getDesiredState().getNumber() >= TaskState.SHUTDOWN_VALUE || removing;
+        boolean stopping =
+                task().getDesiredState().getNumber() >= TaskState.SHUTDOWN_VALUE || hasReached(Phase.REMOVING);
         if (!stopping && status().getState() == TaskState.RUNNING) {
             handleOutcome(Action.WATCH, new Outcome.Exited(exit));
         }
@@ -486,62 +377,10 @@ public final class TaskManager {
         onStatusChange.accept(stamped);
     }
 
-    private Outcome cleanUp() throws InterruptedException {
-        if (mayHaveBeenStartedManually()) {
-            try {
-                Optional<TaskController> controller = controllerHandle.controllerIfSupported();
-                if (controller.isPresent() && controller.get().adopt()) {
-                    controller.get().stop();
-                }
-                cleanedUp = true;
-            } finally {
-                if (!cleanedUp) {
-                    controllerHandle.reset(); // Drop the controller, so that the check is repeated.
-                }
-            }
-        }
-        context.secretFiles().remove(record);
-        context.attachments().detach(record);
-        return new Outcome.Done();
-    }
-
-    private Outcome removeResources() throws InterruptedException {
-        if (wasPrepared() || TaskStateMachine.isTerminal(status().getState())) {
-            try {
-                Optional<TaskController> controller = controllerHandle.controllerIfSupported();
-                if (controller.isPresent()) {
-                    if (!TaskStateMachine.isTerminal(status().getState())) {
-                        controller.get().stop();
-                    }
-                    archiveLog(controller.get());
-                    controller.get().remove();
-                }
-            } catch (DependencyUnavailableException e) {
-                if (!abandoning) {
-                    throw e;
-                }
-                leftoverReason = e.getMessage();
-            }
-        }
-        context.secretFiles().remove(record);
-        if (!context.attachments().detach(record) && !abandoning) {
-            return new Outcome.Waiting("a driver that the task used is missing");
-        }
-        context.attachments().removeAnonymousVolumes(task());
-        return new Outcome.Done();
-    }
-
-    private void archiveLog(TaskController controller) throws InterruptedException {
-        // A node that leaves its swarm deletes the archive.
-        if (!logArchived && !abandoning && hasLog(/* follow= */ false)) {
-            logArchived = context.logArchiver().archive(task(), controller::logs);
-        }
-    }
-
     private void onResourcesRemoved(Outcome outcome) {
         if (outcome instanceof Outcome.Retry retry) {
-            if (abandonTimedOut) {
-                leftoverReason = retry.reason();
+            if (hasReached(Phase.ABANDON_TIMED_OUT)) {
+                actions.leaveBehind(retry.reason());
                 finishRemoval();
             } else {
                 scheduleRetry();
@@ -551,7 +390,7 @@ public final class TaskManager {
         } else if (!(outcome instanceof Outcome.Waiting)) {
             if (outcome instanceof Outcome.Failed failed) {
                 warnOnce("cannot remove the resources of task " + task().getId() + ": " + failed.error());
-                if (!abandoning) {
+                if (!hasReached(Phase.ABANDONING)) {
                     scheduleRetry();
                     return;
                 }

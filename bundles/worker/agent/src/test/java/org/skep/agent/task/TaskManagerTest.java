@@ -73,7 +73,7 @@ class TaskManagerTest {
                 .build();
         NetworkMapCache networks = new NetworkMapCache(stateDir, new SwarmMembership("node1", "cluster1"), loop);
         manager = new TaskManager(
-                new TaskManager.Context(
+                new TaskContext(
                         loop,
                         new DirectExecutor(),
                         Clock.systemUTC(),
