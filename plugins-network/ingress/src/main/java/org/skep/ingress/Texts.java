@@ -1,11 +1,10 @@
 package org.skep.ingress;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
+import org.skep.api.util.Sha256;
 
 /** Formats text for tables, errors and file names. */
 public final class Texts {
@@ -31,14 +30,6 @@ public final class Texts {
 
     /** Returns a short hexadecimal digest. */
     public static String digest(String text) {
-        return HexFormat.of().formatHex(sha256(text), 0, DIGEST_BYTES);
-    }
-
-    private static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)), 0, DIGEST_BYTES);
     }
 }

@@ -3,12 +3,12 @@ package org.skep.pki;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
+import org.skep.api.util.Sha256;
 import org.skep.protocol.JoinTokens;
 import org.skep.protocol.NodeRole;
 
@@ -44,7 +44,7 @@ public final class JoinToken {
     public static JoinToken create(byte[] roots) {
         byte[] secret = new byte[SECRET_BYTES];
         RANDOM.nextBytes(secret);
-        String digest = toBase36(sha256(roots), DIGEST_LENGTH);
+        String digest = toBase36(Sha256.of(roots), DIGEST_LENGTH);
         return new JoinToken("SWMTKN-1-" + digest + "-" + toBase36(secret, SECRET_LENGTH), digest);
     }
 
@@ -91,7 +91,7 @@ public final class JoinToken {
 
     /** Returns whether the token's digest matches these root certificates. */
     public boolean names(byte[] roots) {
-        return constantTimeEquals(digest, toBase36(sha256(roots), DIGEST_LENGTH));
+        return constantTimeEquals(digest, toBase36(Sha256.of(roots), DIGEST_LENGTH));
     }
 
     /**
@@ -120,7 +120,7 @@ public final class JoinToken {
 
     /** Returns the digest of the root certificates in the format of the cluster object. */
     static String hash(byte[] roots) {
-        return "sha256:" + String.format("%064x", new BigInteger(1, sha256(roots)));
+        return "sha256:" + String.format("%064x", new BigInteger(1, Sha256.of(roots)));
     }
 
     private static boolean constantTimeEquals(String expected, String actual) {
@@ -131,13 +131,5 @@ public final class JoinToken {
     private static String toBase36(byte[] number, int length) {
         String unpadded = new BigInteger(1, number).toString(RADIX);
         return "0".repeat(length - unpadded.length()) + unpadded;
-    }
-
-    private static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

@@ -2,12 +2,12 @@ package org.skep.protocol;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.skep.api.util.Sha256;
 
 /** Reads and changes the progress of a service's pre-start steps ({@code pre_start} in a Compose file). */
 public final class PreStartSteps {
@@ -95,12 +95,7 @@ public final class PreStartSteps {
 
     /** Covers only the image and the steps, because a stack rollback gives the service new versions of its secrets. */
     static String digest(ServiceSpec spec) {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("the JDK has no SHA-256", e);
-        }
+        MessageDigest digest = Sha256.newDigest();
         TaskSpec task = spec.getTask();
         TaskSpec.Builder steps = TaskSpec.newBuilder().addAllPreStart(task.getPreStartList());
         digest.update(ImageName.tagged(task.getContainer().getImage()).getBytes(StandardCharsets.UTF_8));

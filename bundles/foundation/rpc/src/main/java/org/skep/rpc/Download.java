@@ -14,8 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
+import org.skep.api.util.Sha256;
 import org.skep.protocol.file.FilePiece;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.file.FileRequest;
@@ -92,7 +91,7 @@ public record Download(FileReference file, Source source) {
 
     /** Downloads to a stream. Discard the output if this fails. */
     public void writeTo(OutputStream target) throws IOException, InterruptedException {
-        DigestOutputStream out = new DigestOutputStream(target, sha256());
+        DigestOutputStream out = new DigestOutputStream(target, Sha256.newDigest());
         NavigableMap<Long, PendingChunk> pending = new TreeMap<>();
         for (long received = 0; received < file.getSize(); ) {
             ByteString chunk = pending.computeIfAbsent(received, this::request).await();
@@ -146,19 +145,11 @@ public record Download(FileReference file, Source source) {
 
     /** @return the digest and size of the copied content */
     public static FileReference copy(InputStream content, OutputStream target) throws IOException {
-        DigestOutputStream out = new DigestOutputStream(target, sha256());
+        DigestOutputStream out = new DigestOutputStream(target, Sha256.newDigest());
         long size = content.transferTo(out);
         return FileReference.newBuilder()
                 .setDigest(HexFormat.of().formatHex(out.getMessageDigest().digest()))
                 .setSize(size)
                 .build();
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has it
-        }
     }
 }

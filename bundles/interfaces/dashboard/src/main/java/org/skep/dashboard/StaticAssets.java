@@ -4,13 +4,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import org.skep.api.util.Sha256;
 import org.skep.http.Exchange;
 
 /** Serves the dashboard's HTML, CSS and JavaScript files. */
@@ -61,12 +60,10 @@ final class StaticAssets {
                 return null;
             }
             byte[] content = stream.readAllBytes();
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
+            byte[] digest = Sha256.of(content);
             return new Asset(contentType, '"' + new BigInteger(1, digest).toString(36) + '"', content);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
         }
     }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Predicate;
+import org.skep.api.util.Backoff;
 import org.skep.protocol.session.WorkerSession;
 import org.skep.store.loop.Loop;
 import org.slf4j.Logger;
@@ -19,10 +20,9 @@ import org.slf4j.LoggerFactory;
 public final class RetryingReconciler<W, S> {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetryingReconciler.class);
-    private static final Duration MIN_RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(2));
 
     /** The maximum is long, because each attempt may download a whole file. */
-    private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(2);
 
     /** Reconciliation repeats at this interval even after a success, because an operator may change the local state. */
     private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(30);
@@ -39,7 +39,7 @@ public final class RetryingReconciler<W, S> {
     private Optional<Step<W, S>> step = Optional.empty();
     private Optional<Target<W>> target = Optional.empty();
     private boolean attemptRunning;
-    private Duration nextAttemptDelay = MIN_RETRY_DELAY;
+    private Duration nextAttemptDelay = BACKOFF.first();
     private Loop.Timer nextAttempt = () -> {};
     private volatile S status;
 
@@ -74,7 +74,7 @@ public final class RetryingReconciler<W, S> {
 
     public void setDesired(W desired, WorkerSession session, Runnable onStatusChange) {
         target = Optional.of(new Target<>(desired, session, onStatusChange));
-        nextAttemptDelay = MIN_RETRY_DELAY;
+        nextAttemptDelay = BACKOFF.first();
         reconcile();
     }
 
@@ -119,9 +119,8 @@ public final class RetryingReconciler<W, S> {
             status = newStatus;
             attemptedTarget.onStatusChange().run();
         }
-        Duration doubled = nextAttemptDelay.multipliedBy(2);
-        Duration backoff = doubled.compareTo(MAX_RETRY_DELAY) > 0 ? MAX_RETRY_DELAY : doubled;
-        nextAttemptDelay = isConverged.test(newStatus) ? RESYNC_INTERVAL : backoff;
+
+        nextAttemptDelay = isConverged.test(newStatus) ? RESYNC_INTERVAL : BACKOFF.next(nextAttemptDelay);
         nextAttempt = loop.after(nextAttemptDelay, this::reconcile);
     }
 }

@@ -11,6 +11,7 @@ import org.skep.alerts.state.OutboxEntry;
 import org.skep.api.alert.Delivery;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
+import org.skep.api.util.Backoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,8 +25,7 @@ record DeliveryRecorder(Swarm swarm, Notifier notifier, DeliveryOrder order, Out
 
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryRecorder.class);
 
-    private static final Duration MIN_BACKOFF = Duration.ofSeconds(2);
-    private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(5));
     private static final int MAX_WRITES = 100;
 
     /** Long enough that a receiver which fails at random accepts the message first. */
@@ -83,7 +83,7 @@ record DeliveryRecorder(Swarm swarm, Notifier notifier, DeliveryOrder order, Out
         if (!sameReason) {
             LOG.warn("Cannot send a message to notifier {}: {}", notifier.name(), reason);
         }
-        Duration backoff = min(MIN_BACKOFF.multipliedBy(1L << Math.min(entry.failures(), 10)), MAX_BACKOFF);
+        Duration backoff = BACKOFF.after(entry.failures());
         Instant retryAt = now.plus(retryAfter.compareTo(backoff) > 0 ? retryAfter : backoff);
         // Another leader may have delivered the message during the attempt.
         swarm.update(tx -> tx.get(OutboxEntry.TYPE, entry.name())

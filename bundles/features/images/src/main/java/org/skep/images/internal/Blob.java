@@ -1,8 +1,8 @@
 package org.skep.images.internal;
 
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import org.skep.api.util.Sha256;
 
 /**
  * A layer, an image configuration or a manifest, identified by its content.
@@ -12,20 +12,12 @@ import java.util.HexFormat;
 public record Blob(String digest, long size) {
 
     static Blob of(byte[] content) {
-        MessageDigest hash = newHash();
+        MessageDigest hash = Sha256.newDigest();
         hash.update(content);
         return of(hash, content.length);
     }
 
     static Blob of(MessageDigest hash, long size) {
         return new Blob("sha256:" + HexFormat.of().formatHex(hash.digest()), size);
-    }
-
-    static MessageDigest newHash() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK supports SHA-256", e);
-        }
     }
 }

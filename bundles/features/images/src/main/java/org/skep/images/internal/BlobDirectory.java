@@ -36,6 +36,7 @@ import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
 import org.skep.api.runtime.SwarmImageName;
+import org.skep.api.util.Sha256;
 import org.skep.protocol.image.BlobChunk;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -160,7 +161,7 @@ final class BlobDirectory {
     }
 
     private boolean copyAndVerify(String digest, long size, OutputStream target) throws IOException {
-        MessageDigest hash = Blob.newHash();
+        MessageDigest hash = Sha256.newDigest();
         copyRange(digest, 0, size, new DigestOutputStream(target, hash));
         boolean intact = Blob.of(hash, size).digest().equals(digest);
         if (!intact) {
@@ -355,7 +356,7 @@ final class BlobDirectory {
         private final Path temporary;
         private final FileChannel channel;
         private final StorageLimits limits;
-        private final MessageDigest hash = Blob.newHash();
+        private final MessageDigest hash = Sha256.newDigest();
         private long size;
         private long syncedSize;
         private boolean ended;

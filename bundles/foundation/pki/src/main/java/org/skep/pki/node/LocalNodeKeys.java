@@ -27,6 +27,7 @@ import org.skep.api.node.Endpoint;
 import org.skep.api.node.KnownManagers;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.NodeIdentity;
+import org.skep.api.util.Backoff;
 import org.skep.pki.NodeCertificates;
 import org.skep.pki.NodeKeys;
 import org.skep.pki.RootRotation;
@@ -51,8 +52,7 @@ public final class LocalNodeKeys implements NodeKeys, ClusterKeys {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalNodeKeys.class);
     private static final String DIRECTORY = "keys";
-    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(250);
-    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
 
     private final NodeKeyFiles files;
     private final KeyRing ring;
@@ -242,7 +242,7 @@ public final class LocalNodeKeys implements NodeKeys, ClusterKeys {
 
     @Override
     public NodeIdentity renew(boolean manager) throws InterruptedException {
-        Duration backoff = INITIAL_BACKOFF;
+        Duration backoff = BACKOFF.first();
         while (true) {
             try {
                 if (ring.requireOpen().credential().identity().manager() != manager) {
@@ -259,7 +259,7 @@ public final class LocalNodeKeys implements NodeKeys, ClusterKeys {
                 LOG.warn("Cannot renew the node certificate: {}", e.line());
             }
             sleeper.sleep(backoff);
-            backoff = backoff.multipliedBy(2).compareTo(MAX_BACKOFF) < 0 ? backoff.multipliedBy(2) : MAX_BACKOFF;
+            backoff = BACKOFF.next(backoff);
         }
     }
 

@@ -11,7 +11,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -25,6 +24,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.Sha256;
 import org.skep.pki.NodeKeys.State;
 import org.skep.pki.UnlockKey;
 import org.skep.pki.x509.Pem;
@@ -157,7 +157,7 @@ final class NodeKeyFiles {
             if (last < 0
                     || !blocks.get(last).getType().equals(CHECKSUM)
                     || !MessageDigest.isEqual(
-                            blocks.get(last).getContent(), sha256(Pem.text(blocks.subList(0, last))))) {
+                            blocks.get(last).getContent(), Sha256.of(Pem.text(blocks.subList(0, last))))) {
                 throw damaged(NODE_FILE, "it is incomplete or was modified");
             }
             List<X509Certificate> chain = new ArrayList<>();
@@ -253,7 +253,7 @@ final class NodeKeyFiles {
         blocks.add(new PemObject(ENCRYPTED_PRIVATE_KEY, cipher.seal(privateKey, PRIVATE_KEY_CONTEXT)));
         keys.earlierKeys()
                 .forEach(key -> blocks.add(new PemObject(EARLIER_KEY, cipher.seal(key, EARLIER_KEY_CONTEXT))));
-        blocks.add(new PemObject(CHECKSUM, sha256(Pem.text(blocks))));
+        blocks.add(new PemObject(CHECKSUM, Sha256.of(Pem.text(blocks))));
         return Pem.text(blocks);
     }
 
@@ -364,13 +364,5 @@ final class NodeKeyFiles {
     private SkepException unwritable(IOException e) {
         return SkepException.resource(
                 UNWRITABLE, "the keys in " + directory + " cannot be written: " + IoReasons.of(e), "", e);
-    }
-
-    private static byte[] sha256(byte[] data) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(data);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

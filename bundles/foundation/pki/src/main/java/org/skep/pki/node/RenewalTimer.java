@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.skep.api.SkepException;
+import org.skep.api.util.Backoff;
 import org.skep.store.loop.Loop;
 import org.skep.store.loop.Loop.Timer;
 import org.slf4j.Logger;
@@ -21,8 +22,7 @@ final class RenewalTimer {
     private static final double MIN_VALIDITY_FRACTION = 0.5;
     private static final double MAX_VALIDITY_FRACTION = 0.8;
     private static final Duration SHORT_DELAY = Duration.ofMillis(500);
-    private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(5);
-    private static final Duration MAX_BACKOFF = Duration.ofHours(1);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(5), Duration.ofHours(1));
     private static final int MIN_RETRIES_BEFORE_EXPIRY = 4;
 
     /**
@@ -40,7 +40,7 @@ final class RenewalTimer {
 
     // Accessed only on the loop's thread.
     private Timer timer = () -> {};
-    private Duration backoff = INITIAL_BACKOFF;
+    private Duration backoff = BACKOFF.first();
     private boolean earlyRenewalScheduled;
 
     /** Renews the certificate, and calls {@link #onRenewed} on success. */
@@ -69,7 +69,7 @@ final class RenewalTimer {
     private void restart(Duration minDelay) {
         loop.execute(() -> {
             timer.cancel();
-            backoff = INITIAL_BACKOFF;
+            backoff = BACKOFF.first();
             earlyRenewalScheduled = false;
             credential.get().ifPresent(current -> scheduleAt(chooseRenewalTime(current), minDelay));
         });
@@ -141,8 +141,8 @@ final class RenewalTimer {
         Duration remaining = Duration.between(loop.now(), current.expiresAt());
         Duration maxDelay = remaining.dividedBy(MIN_RETRIES_BEFORE_EXPIRY);
         Duration delay = remaining.isNegative() || maxDelay.compareTo(backoff) > 0 ? backoff : maxDelay;
-        backoff = min(backoff.multipliedBy(2), MAX_BACKOFF);
-        Duration baseDelay = delay.compareTo(INITIAL_BACKOFF) < 0 ? INITIAL_BACKOFF : delay;
+        backoff = BACKOFF.next(backoff);
+        Duration baseDelay = delay.compareTo(BACKOFF.first()) < 0 ? BACKOFF.first() : delay;
         return baseDelay.plusMillis((long) (baseDelay.toMillis() * random.nextDouble() / 10));
     }
 

@@ -7,11 +7,11 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.skep.api.util.Sha256;
 import org.skep.store.Kind;
 import org.skep.store.Store.Fingerprint;
 
@@ -22,7 +22,7 @@ final class Fingerprints {
 
     static Fingerprint of(StoreState state) {
         try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            MessageDigest digest = Sha256.newDigest();
             CodedOutputStream out =
                     CodedOutputStream.newInstance(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
             out.useDeterministicSerialization();
@@ -36,8 +36,6 @@ final class Fingerprints {
             return new Fingerprint(state.index(), HexFormat.of().formatHex(digest.digest()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
         }
     }
 

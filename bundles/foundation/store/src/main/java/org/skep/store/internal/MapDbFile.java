@@ -13,15 +13,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import org.mapdb.DB;
@@ -31,7 +25,6 @@ import org.skep.api.node.StateCipher;
 import org.skep.protocol.store.ChangeAction;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.store.SnapshotHeader;
-import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,40 +33,29 @@ import org.slf4j.LoggerFactory;
  * Persists the applied state in a MapDB file. The objects and the index of the last entry are written in one MapDB
  * transaction.
  *
- * <p>Changes are batched and written with a delay, which is safe because the changes are already in the Raft log. MapDB
- * 3.1 does not replay its write-ahead log when opening a file, so a crash during a commit can leave a partial write.
+ * <p>MapDB 3.1 does not replay its write-ahead log when opening a file, so a crash during a commit can leave a partial write.
  * The file therefore has a digest of all objects. If the digest does not match, the file is renamed to
  * {@code *.damaged} and the state is rebuilt from the log. Commits are kept short to make partial writes rare: when
  * many objects have changed, a new file is written and replaces the old file.
  *
- * <p>Each object is encrypted and bound to its ID. The IDs are not encrypted.
+ * <p>Each object is encrypted and bound to its ID. The IDs are not encrypted. Only {@link #cancel} is thread-safe.
  */
-public final class MapDbFile implements Persistence {
+final class MapDbFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(MapDbFile.class);
     private static final String TABLE = "objects";
     private static final String HEADER_KEY = "";
     private static final String NEXT_SUFFIX = ".next";
     private static final String CIPHER_CONTEXT_PREFIX = "store object ";
-    /**
-     * The sum of this timeout and {@link #COMMIT_TIMEOUT} must be shorter than the time that the framework allows
-     * bundles to stop.
-     */
-    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
-
-    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(3);
     /** Up to this many changes are always committed in place, because such a commit is fast. */
     private static final int MIN_CHANGES_FOR_REWRITE = 1000;
-    /** After a slow write, the next write waits this many times as long, so that a large state leaves CPU time free. */
-    private static final int PAUSE_PER_WRITE_TIME = 4;
-
     /** Only the owner may read the file, because it contains secrets. */
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
     /** The free disk space that a rewrite requires in addition to the data: twice the size of an empty database. */
     private static final long MIN_FREE_BYTES = 4L << 20;
 
     /** The key of a stored object. */
-    private record Key(Kind kind, String id) {
+    record Key(Kind kind, String id) {
 
         String text() {
             return kind + "/" + id;
@@ -81,21 +63,8 @@ public final class MapDbFile implements Persistence {
     }
 
     private final Path file;
-    private final Duration delay;
     private final StateCipher cipher;
-    private final Duration writeTimeout;
-    private final ScheduledExecutorService writer =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "skep-store"));
 
-    /** Guards the following fields, which describe the next write. */
-    private final Object lock = new Object();
-
-    private Set<Key> dirtyKeys = new HashSet<>();
-    private boolean rewriteAll;
-    private StoreState latest;
-    private boolean scheduled;
-
-    /** Confined to the writer thread after the first write is scheduled. */
     private DB db;
 
     private Map<String, byte[]> table;
@@ -111,33 +80,14 @@ public final class MapDbFile implements Persistence {
     /** Whether the last read or write succeeded, so that the file can be updated in place. */
     private boolean fileIsValid;
 
-    /** The earliest {@link System#nanoTime} for the next delayed write. */
-    private long nextWriteNanos = System.nanoTime();
-
     private volatile boolean cancelled;
 
-    /**
-     * @param file the database file; other files whose names start with its name also belong to the database
-     * @param delay how long changes are batched
-     * @param cipher encrypts the stored objects
-     */
-    public MapDbFile(Path file, Duration delay, StateCipher cipher) {
-        this(file, delay, cipher, WRITE_TIMEOUT);
-    }
-
-    /**
-     * @param writeTimeout how long {@link #close} waits for the last write; after that, it waits only for a commit that
-     *     has started
-     */
-    public MapDbFile(Path file, Duration delay, StateCipher cipher, Duration writeTimeout) {
+    MapDbFile(Path file, StateCipher cipher) {
         this.file = file;
-        this.delay = delay;
         this.cipher = cipher;
-        this.writeTimeout = writeTimeout;
     }
 
-    @Override
-    public StoreState load() {
+    StoreState load() {
         deleteFiles(/* includeDatabase= */ false);
         if (!Files.exists(file)) {
             return StoreState.EMPTY;
@@ -229,57 +179,11 @@ public final class MapDbFile implements Persistence {
         return high.getValue() << 32 | low.getValue();
     }
 
-    @Override
-    public void changed(StoreState state, Collection<Change> changes) {
-        synchronized (lock) {
-            for (Change change : changes) {
-                dirtyKeys.add(new Key(change.kind(), change.id()));
-            }
-            latest = state;
-            schedule(delay);
-        }
-    }
-
-    @Override
-    public void replaced(StoreState state) {
-        synchronized (lock) {
-            rewriteAll = true;
-            dirtyKeys = new HashSet<>();
-            latest = state;
-            schedule(delay);
-        }
-    }
-
-    private void schedule(Duration after) {
-        if (!scheduled && !writer.isShutdown()) {
-            scheduled = true;
-            writer.schedule(this::flushAfterPause, after.toMillis(), TimeUnit.MILLISECONDS);
-        }
-    }
-
-    private void flushAfterPause() {
-        long begin = System.nanoTime();
-        if (nextWriteNanos - begin > 0) {
-            writer.schedule(this::flushAfterPause, nextWriteNanos - begin, TimeUnit.NANOSECONDS);
-            return;
-        }
-        flush();
-        long end = System.nanoTime();
-        nextWriteNanos = end + PAUSE_PER_WRITE_TIME * (end - begin);
-    }
-
-    private void flush() {
-        Set<Key> keys;
-        boolean mustRewrite;
-        StoreState state;
-        synchronized (lock) {
-            keys = dirtyKeys;
-            mustRewrite = rewriteAll;
-            state = latest;
-            dirtyKeys = new HashSet<>();
-            rewriteAll = false;
-            scheduled = false;
-        }
+    /**
+     * @param keys the objects that have changed since the last write
+     * @return false if the write failed, and the file is deleted
+     */
+    boolean write(StoreState state, Set<Key> keys, boolean mustRewrite) {
         try {
             int currentKeyVersion = cipher.keyVersion();
             if (mustRewrite
@@ -295,19 +199,17 @@ public final class MapDbFile implements Persistence {
             fileIsValid = true;
         } catch (CancellationException e) {
             LOG.debug("Write to {} cancelled; the Raft log has the missing changes", file);
-            closeDatabase();
+            close();
             deleteFiles(/* includeDatabase= */ false);
         } catch (IOException | RuntimeException | LinkageError | AssertionError e) {
             LOG.warn("Cannot write {}; no data is lost because the Raft log has it: {}", file, rootCause(e));
             LOG.debug("MapDB error for {}", file, e);
             fileIsValid = false;
-            closeDatabase();
+            close();
             deleteFiles(/* includeDatabase= */ true);
-            synchronized (lock) {
-                rewriteAll = true;
-                schedule(delay.multipliedBy(5));
-            }
+            return false;
         }
+        return true;
     }
 
     private void update(StoreState state, Set<Key> keys) throws IOException {
@@ -325,7 +227,7 @@ public final class MapDbFile implements Persistence {
      * free its space.
      */
     private void rewrite(StoreState state) throws IOException {
-        closeDatabase();
+        close();
         deleteFiles(/* includeDatabase= */ false);
         checkFreeSpace(state);
         Path next = file.resolveSibling(file.getFileName() + NEXT_SUFFIX);
@@ -338,7 +240,7 @@ public final class MapDbFile implements Persistence {
             }
         }
         commit(state);
-        closeDatabase();
+        close();
         Files.move(next, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     }
 
@@ -348,7 +250,16 @@ public final class MapDbFile implements Persistence {
         db.commit();
     }
 
-    /** Aborts the write if {@link #close} has timed out, so that the daemon does not exit in the middle of a commit. */
+    /** Aborts the current write before its commit, so that the daemon does not exit in the middle of a commit. */
+    void cancel() {
+        cancelled = true;
+    }
+
+    @Override
+    public String toString() {
+        return file.toString();
+    }
+
     private void checkNotCancelled() {
         if (cancelled) {
             throw new CancellationException();
@@ -395,7 +306,7 @@ public final class MapDbFile implements Persistence {
     }
 
     /** Closes the database without committing. */
-    private void closeDatabase() {
+    void close() {
         DB open = db;
         db = null;
         table = null;
@@ -437,50 +348,6 @@ public final class MapDbFile implements Persistence {
             }
         } catch (IOException e) {
             LOG.warn("{} could not be removed", file, e);
-        }
-    }
-
-    @Override
-    public void close() {
-        boolean hasPendingWrite;
-        synchronized (lock) {
-            hasPendingWrite = scheduled;
-            scheduled = true;
-        }
-        writer.execute(() -> {
-            try {
-                if (hasPendingWrite) {
-                    flush();
-                }
-                closeDatabase();
-            } finally {
-                writer.shutdownNow();
-            }
-        });
-        if (!awaitWriter(writeTimeout)) {
-            cancelled = true;
-            if (!awaitWriter(COMMIT_TIMEOUT)) {
-                LOG.warn("Timed out closing {}; the Raft log has the missing changes", file);
-            }
-        }
-    }
-
-    /** Waits for the writer even if interrupted, because the caller may delete the file next. */
-    private boolean awaitWriter(Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        boolean interrupted = false;
-        try {
-            while (true) {
-                try {
-                    return writer.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                }
-            }
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 }

@@ -78,7 +78,7 @@ public final class ReplicatedStore implements Store, StateMachine {
     @Activate
     public ReplicatedStore(@Reference NodeConfig config, @Reference StateCipher cipher) {
         this(new Dependencies(
-                new MapDbFile(config.stateDir().resolve("store.db"), WRITE_DELAY, cipher), Clock.systemUTC()));
+                new DelayedPersistence(config.stateDir().resolve("store.db"), WRITE_DELAY, cipher), Clock.systemUTC()));
     }
 
     private ReplicatedStore(Dependencies dependencies) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.skep.api.SkepException;
+import org.skep.api.util.Backoff;
 import org.skep.store.Change;
 import org.skep.store.Changes;
 import org.skep.store.Kind;
@@ -22,8 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class StoreLoop implements Timers, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreLoop.class);
-    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(250);
-    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
 
     /** The changes that may be queued in addition to one for every four tasks. */
     private static final int MAX_EXTRA_CHANGES = 10_000;
@@ -45,7 +45,7 @@ public final class StoreLoop implements Timers, AutoCloseable {
     /** Incremented by each resynchronization, which invalidates the timers that were set before it. */
     private int generation;
 
-    private Duration backoff = INITIAL_BACKOFF;
+    private Duration backoff = BACKOFF.first();
 
     public StoreLoop(Loop loop, Store store, Set<Kind> kinds, Reconciler reconciler) {
         this.loop = loop;
@@ -109,7 +109,7 @@ public final class StoreLoop implements Timers, AutoCloseable {
     private void runOrRetry(Step step) {
         try {
             step.run();
-            backoff = INITIAL_BACKOFF;
+            backoff = BACKOFF.first();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (SkepException e) {
@@ -126,8 +126,7 @@ public final class StoreLoop implements Timers, AutoCloseable {
         needsResync = false;
         awaitingRetry = true;
         loop.after(backoff, this::restart);
-        Duration doubled = backoff.multipliedBy(2);
-        backoff = doubled.compareTo(MAX_BACKOFF) < 0 ? doubled : MAX_BACKOFF;
+        backoff = BACKOFF.next(backoff);
     }
 
     @Override

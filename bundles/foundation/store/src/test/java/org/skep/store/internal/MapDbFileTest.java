@@ -43,8 +43,8 @@ class MapDbFileTest {
         file = directory.resolve("store.db");
     }
 
-    private MapDbFile open() {
-        return new MapDbFile(file, NEVER, new TestCipher(), Duration.ofMinutes(1));
+    private DelayedPersistence open() {
+        return new DelayedPersistence(file, NEVER, new TestCipher(), Duration.ofMinutes(1));
     }
 
     private ReplicatedStore store(Persistence persistence) {
@@ -90,7 +90,7 @@ class MapDbFileTest {
     }
 
     private StoreState reopened() {
-        MapDbFile again = open();
+        DelayedPersistence again = open();
         try {
             return again.load();
         } finally {
@@ -149,7 +149,7 @@ class MapDbFileTest {
     @Test
     void keepsOldFileWhenCloseTimesOut() throws Exception {
         StoreState before = filled();
-        ReplicatedStore store = store(new MapDbFile(file, NEVER, new SlowCipher()));
+        ReplicatedStore store = store(new DelayedPersistence(file, NEVER, new SlowCipher()));
         store.update(tx -> {
             for (int i = 0; i < 500; i++) {
                 tx.create(TransactionTest.config("new" + i, "new" + i));
@@ -159,7 +159,7 @@ class MapDbFileTest {
         store.close();
         assertThat(before.changesTo(reopened())).isEmpty();
 
-        MapDbFile replaced = new MapDbFile(file, NEVER, new SlowCipher());
+        DelayedPersistence replaced = new DelayedPersistence(file, NEVER, new SlowCipher());
         replaced.replaced((StoreState) store.view());
         replaced.close();
         assertThat(directory).isDirectoryNotContaining("glob:**.next");
@@ -220,7 +220,7 @@ class MapDbFileTest {
     @Test
     void rejectsFileWrittenWithAnotherKey() throws Exception {
         filled();
-        MapDbFile other = new MapDbFile(file, NEVER, new TestCipher(2));
+        DelayedPersistence other = new DelayedPersistence(file, NEVER, new TestCipher(2));
         assertThat(other.load().index()).isZero();
         other.close();
         assertThat(directory.resolve("store.db.damaged")).exists();
@@ -332,14 +332,15 @@ class MapDbFileTest {
     void theFirstWriteAfterAKeyRotationRewritesAllObjects() throws Exception {
         StoreState before = filled();
         TestCipher cipher = new TestCipher(1);
-        MapDbFile rotated = new MapDbFile(file, NEVER, cipher, Duration.ofMinutes(1));
+        DelayedPersistence rotated = new DelayedPersistence(file, NEVER, cipher, Duration.ofMinutes(1));
         StoreState loaded = rotated.load();
         cipher.rotate();
 
         rotated.changed(loaded, List.of());
         rotated.close();
 
-        MapDbFile withNewKeyOnly = new MapDbFile(file, NEVER, new TestCipher(2), Duration.ofMinutes(1));
+        DelayedPersistence withNewKeyOnly =
+                new DelayedPersistence(file, NEVER, new TestCipher(2), Duration.ofMinutes(1));
         assertThat(withNewKeyOnly.load().configs().all())
                 .hasSameElementsAs(before.configs().all())
                 .isNotEmpty();

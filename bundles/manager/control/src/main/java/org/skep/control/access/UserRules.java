@@ -1,7 +1,6 @@
 package org.skep.control.access;
 
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
+import org.skep.api.util.Sha256;
 import org.skep.protocol.access.SwarmAccess;
 import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.access.UserCredential;
@@ -62,7 +62,7 @@ public final class UserRules {
 
     public static UserCredential credential(X509Certificate certificate) {
         try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
+            byte[] digest = Sha256.of(certificate.getEncoded());
             return UserCredential.newBuilder()
                     .setType(CERTIFICATE)
                     .setFingerprint(

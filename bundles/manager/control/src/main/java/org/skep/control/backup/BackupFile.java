@@ -19,6 +19,7 @@ import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import org.skep.api.SkepException;
+import org.skep.api.util.Sha256;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Times;
@@ -182,20 +183,16 @@ public final class BackupFile {
         return SkepException.user("BACKUP_DAMAGED", name + " is damaged or incomplete", "use another backup");
     }
 
-    /** Hashes the file, except for the last bytes, which hold the digest. */
-    private static byte[] digest(byte[] file) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(file, 0, file.length - DIGEST_BYTES);
-            return digest.digest();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     private static byte[] random(int length) {
         byte[] bytes = new byte[length];
         RANDOM.nextBytes(bytes);
         return bytes;
+    }
+
+    /** Hashes the file, except for the last bytes, which hold the digest. */
+    private static byte[] digest(byte[] file) {
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(file, 0, file.length - DIGEST_BYTES);
+        return digest.digest();
     }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
+import org.skep.api.util.Backoff;
 import org.skep.protocol.Node;
 import org.skep.store.View;
 
@@ -34,8 +35,7 @@ public final class HostFailureDetector {
      */
     private static final int MAX_BASELINE_RETRIES = MAX_BASELINE_PROBES / 2;
 
-    private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(2);
-    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(30);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(2), Duration.ofSeconds(30));
 
     /** If another manager does not report its probe result within this time, the probe counts as failed. */
     private static final Duration REMOTE_TIMEOUT = Duration.ofSeconds(2);
@@ -68,11 +68,6 @@ public final class HostFailureDetector {
         boolean isRetryDue(Instant now) {
             return !result.getNow(true) && !startedAt.plus(retryDelay).isAfter(now);
         }
-
-        Duration nextRetryDelay() {
-            Duration doubled = retryDelay.multipliedBy(2);
-            return doubled.compareTo(MAX_RETRY_DELAY) < 0 ? doubled : MAX_RETRY_DELAY;
-        }
     }
 
     public HostFailureDetector(HostProbe probe, RemoteProbes remote) {
@@ -96,7 +91,7 @@ public final class HostFailureDetector {
         }
         endpoint(address).ifPresent(host -> {
             BaselineProbe baseline = new BaselineProbe(
-                    address, now, retry ? previous.nextRetryDelay() : FIRST_RETRY_DELAY, startProbe(host));
+                    address, now, retry ? BACKOFF.next(previous.retryDelay()) : BACKOFF.first(), startProbe(host));
             baselineProbes.put(nodeId, baseline);
             runningBaselineProbes.add(baseline.result());
         });

@@ -21,7 +21,7 @@ import org.skep.raft.net.HeartbeatProtocol;
 import org.skep.raft.net.RaftChannelFactory;
 import org.skep.store.Consensus;
 import org.skep.store.Proposer;
-import org.skep.store.internal.MapDbFile;
+import org.skep.store.internal.DelayedPersistence;
 import org.skep.store.internal.ReplicatedStore;
 
 /** One manager: a file-backed store and its Raft member. */
@@ -60,7 +60,7 @@ final class TestRaftManager implements AutoCloseable {
             throw new java.io.UncheckedIOException(e);
         }
         store = ReplicatedStore.create(
-                new MapDbFile(state.resolve("store.db"), writeDelay, new TestCipher(), Duration.ofMinutes(1)),
+                new DelayedPersistence(state.resolve("store.db"), writeDelay, new TestCipher(), Duration.ofMinutes(1)),
                 Clock.systemUTC());
         HeartbeatProtocol peers = new HeartbeatProtocol(nodeId, () -> swarm.known(nodeId));
         member = new RaftMember(

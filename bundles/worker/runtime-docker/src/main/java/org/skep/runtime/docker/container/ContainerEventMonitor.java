@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.skep.api.SkepException;
+import org.skep.api.util.Backoff;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
 import org.slf4j.Logger;
@@ -31,8 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class ContainerEventMonitor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ContainerEventMonitor.class);
-    private static final Duration MIN_RECONNECT_DELAY = Duration.ofMillis(100);
-    private static final Duration MAX_RECONNECT_DELAY = Duration.ofSeconds(3);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(3));
 
     /**
      * How far back events are requested. The engine responds before it subscribes to events, so events in between would
@@ -113,7 +113,7 @@ public final class ContainerEventMonitor implements AutoCloseable {
 
     private void run() {
         boolean engineWasDown = false;
-        Duration delay = MIN_RECONNECT_DELAY;
+        Duration delay = BACKOFF.first();
         try {
             while (true) {
                 try (EventStream stream = new EventStream()) {
@@ -125,7 +125,7 @@ public final class ContainerEventMonitor implements AutoCloseable {
                             .withSince(since())
                             .exec(stream);
                     if (stream.awaitOpen()) {
-                        delay = MIN_RECONNECT_DELAY;
+                        delay = BACKOFF.first();
                         resync(engineWasDown);
                         stream.awaitEnd();
                     }
@@ -140,8 +140,7 @@ public final class ContainerEventMonitor implements AutoCloseable {
                 engineWasDown = true;
                 disconnectCount.incrementAndGet();
                 TimeUnit.NANOSECONDS.sleep(delay.toNanos());
-                Duration longer = delay.multipliedBy(2);
-                delay = longer.compareTo(MAX_RECONNECT_DELAY) < 0 ? longer : MAX_RECONNECT_DELAY;
+                delay = BACKOFF.next(delay);
             }
         } catch (InterruptedException e) {
             LOG.debug("No longer listening to the Docker Engine");

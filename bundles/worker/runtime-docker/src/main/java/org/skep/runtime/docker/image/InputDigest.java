@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.skep.api.runtime.ImageBuild;
+import org.skep.api.util.Sha256;
 
 /** Computes digests of a build's inputs that do not depend on the node, the directory or the times of the files. */
 final class InputDigest {
@@ -37,15 +37,9 @@ final class InputDigest {
             "Healthcheck",
             "StopSignal");
 
-    private final MessageDigest digest;
+    private final MessageDigest digest = Sha256.newDigest();
 
-    private InputDigest() {
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
-    }
+    private InputDigest() {}
 
     /** @param image the engine's description of the image */
     static String ofImage(JsonNode image) {

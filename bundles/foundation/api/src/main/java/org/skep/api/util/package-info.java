@@ -1,0 +1,7 @@
+/** Small helpers that Skep and its plug-ins share. */
+@Version("0.1.0")
+@Export
+package org.skep.api.util;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
