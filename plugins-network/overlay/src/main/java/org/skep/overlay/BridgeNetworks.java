@@ -3,6 +3,7 @@ package org.skep.overlay;
 import java.util.Map;
 import org.skep.api.SkepException;
 import org.skep.api.network.NetworkDescription;
+import org.skep.overlay.config.OverlayNetwork;
 
 /**
  * The Docker Engine's bridge networks, one for each overlay network on this host. All methods throw

@@ -18,7 +18,7 @@ interface ContainerMonitor {
      */
     List<StandaloneContainer> listStandalone(Set<String> networks);
 
-    /** Returns {@link ContainerAddresses#proxiedPorts} for the running containers on the given networks. */
+    /** Returns {@code ContainerAddresses.proxiedPorts} for the running containers on the given networks. */
     Set<String> proxiedPorts(Set<String> networks);
 
     void disconnect(String containerId, String network);

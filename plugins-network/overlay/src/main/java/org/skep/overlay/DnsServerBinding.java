@@ -8,7 +8,8 @@ import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.network.NameServer;
 import org.skep.api.network.NameServer.Listening;
-import org.skep.overlay.link.PolicyRouting;
+import org.skep.overlay.config.OverlayNetwork;
+import org.skep.overlay.routing.PolicyRouting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.api.network.NetworkDescription;
 import org.skep.api.runtime.RuntimeDriver;
+import org.skep.overlay.config.OverlayNetwork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

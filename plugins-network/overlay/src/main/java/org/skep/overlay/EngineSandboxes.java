@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.skep.api.network.Cidr;
 import org.skep.api.runtime.ContainerLabels;
+import org.skep.overlay.host.Sandboxes;
 
 /** Inspects the network namespaces of containers through the Docker Engine's API. */
 record EngineSandboxes(DockerClient engine) implements Sandboxes {

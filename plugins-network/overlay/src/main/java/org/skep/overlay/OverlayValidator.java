@@ -8,6 +8,7 @@ import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkDescription.Subnet;
+import org.skep.overlay.config.OverlayNetwork;
 
 /** Validates the options and subnets of an overlay network. */
 final class OverlayValidator {

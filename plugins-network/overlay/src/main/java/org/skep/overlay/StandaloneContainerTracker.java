@@ -21,8 +21,11 @@ import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkMap.Attachment;
 import org.skep.api.network.SwarmNetworks.JoinedContainer;
-import org.skep.overlay.ContainerAddresses.DnsClient;
 import org.skep.overlay.ContainerMonitor.StandaloneContainer;
+import org.skep.overlay.config.ContainerAddresses;
+import org.skep.overlay.config.ContainerAddresses.DnsClient;
+import org.skep.overlay.config.MacAddresses;
+import org.skep.overlay.config.OverlayNetwork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -16,6 +16,8 @@ import org.skep.api.network.NetworkMap.SwarmNetwork;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.PublishedPort.Protocol;
 import org.skep.api.testing.FreePort;
+import org.skep.overlay.config.OverlayNetwork;
+import org.skep.overlay.config.PortReservations;
 import org.skep.overlay.wireguard.WireGuard;
 
 class DataPlaneTest {

@@ -20,7 +20,9 @@ import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkMap.Attachment;
-import org.skep.overlay.wireguard.WireGuard;
+import org.skep.overlay.config.OverlayNetwork;
+import org.skep.overlay.host.HostSystem;
+import org.skep.overlay.host.Sandboxes;
 
 /** A fake host and engine that simulates interfaces and records the commands that it runs. */
 public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerMonitor, Sandboxes {
@@ -111,7 +113,7 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
             links.put(added.group(1), ++number);
         }
         if (words.startsWith("ip link add ") || words.startsWith("setsid wireguard-go ")) {
-            links.put(WireGuard.LINK, ++number);
+            links.put(HostSystem.WIREGUARD_LINK, ++number);
             linkKey = "(none)";
             peers.clear();
         }

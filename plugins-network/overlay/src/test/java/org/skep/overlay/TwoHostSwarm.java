@@ -13,6 +13,7 @@ import org.skep.api.network.NetworkMap.Task;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.PublishedPort.Protocol;
 import org.skep.api.testing.FakeSwarmNetworks;
+import org.skep.overlay.config.OverlayNetwork;
 
 /** A swarm of two hosts with the networks {@code ingress} and {@code front}. The first host is the local one. */
 public final class TwoHostSwarm {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.osgi.service.component.annotations.Component;
 import org.skep.alerts.channel.HttpSender;
+import org.skep.alerts.text.Texts;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.Setting;

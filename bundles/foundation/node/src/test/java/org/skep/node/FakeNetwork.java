@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.skep.api.node.Endpoint;
-import org.skep.node.join.HostNetworkInfo;
+import org.skep.node.address.HostNetworkInfo;
 
 /** A host whose interfaces and DNS names are set by the test. */
 public final class FakeNetwork implements HostNetworkInfo {

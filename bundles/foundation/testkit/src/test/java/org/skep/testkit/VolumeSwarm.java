@@ -24,7 +24,7 @@ import org.skep.control.server.volume.VolumeController;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.control.server.volume.backup.BackupReconciler;
 import org.skep.control.server.volume.backup.VolumeBackupOperations;
-import org.skep.node.recovery.RestoredClusterState;
+import org.skep.node.join.RestoredClusterState;
 import org.skep.node.state.AddressConfig;
 import org.skep.node.state.NodeRecord;
 import org.skep.orchestrator.Orchestrator;

@@ -17,9 +17,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import org.skep.api.node.NodeIdentity;
-import org.skep.dispatcher.liveness.HeartbeatService;
-import org.skep.dispatcher.logbroker.LogBrokerService;
-import org.skep.dispatcher.request.NodeRequestService;
 import org.skep.protocol.session.SessionMetadata;
 import org.skep.rpc.Caller;
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.GenericResource;
 import org.skep.protocol.NetworkAttachment;

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.NodeSpec.Availability;
 import org.skep.protocol.NodeStatus;

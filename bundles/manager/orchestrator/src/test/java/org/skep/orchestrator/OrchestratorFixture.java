@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterSpec;

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Meta;
 import org.skep.protocol.PortConfig;

@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.skep.api.SkepException;
+import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.protocol.Task;
 import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.scheduler.filter.NodeInfo;
 import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.index.NodeIndex;
-import org.skep.scheduler.index.NodeInfo;
 import org.skep.store.View;
 
 /**

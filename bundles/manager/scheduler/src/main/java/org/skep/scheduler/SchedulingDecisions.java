@@ -11,7 +11,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
-import org.skep.scheduler.index.NodeInfo;
+import org.skep.scheduler.filter.NodeInfo;
 import org.skep.scheduler.volume.DataPlacement;
 import org.skep.store.Store;
 import org.skep.store.Transaction;

@@ -21,13 +21,13 @@ import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
-import org.skep.ingress.IngressSettings;
-import org.skep.ingress.Texts;
 import org.skep.ingress.certificate.CertificateInfo;
 import org.skep.ingress.certificate.CertificateStatus;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.certificate.StoredKey;
+import org.skep.ingress.route.IngressSettings;
 import org.skep.ingress.route.Tls;
+import org.skep.ingress.text.Texts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.SwarmView;
-import org.skep.ingress.IngressSettings;
+import org.skep.ingress.route.IngressSettings;
 
 /**
  * The settings for the ACME server.

@@ -32,8 +32,8 @@ import org.shredzone.acme4j.connector.HttpConnector;
 import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
 import org.skep.api.swarm.SecretValue;
-import org.skep.ingress.Texts;
 import org.skep.ingress.certificate.Pem;
+import org.skep.ingress.text.Texts;
 
 /**
  * Sends the HTTP requests of acme4j. Adds private root certificates and a timeout for the whole response, and records

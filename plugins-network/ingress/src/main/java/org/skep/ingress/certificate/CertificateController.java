@@ -16,8 +16,8 @@ import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
-import org.skep.ingress.Texts;
 import org.skep.ingress.route.Tls;
+import org.skep.ingress.text.Texts;
 
 /**
  * Issues certificates from the internal CA, loads certificates from secrets, and deletes unused certificates. ACME has

@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.skep.api.swarm.SwarmView;
-import org.skep.ingress.IngressSettings;
-import org.skep.ingress.Texts;
+import org.skep.ingress.route.IngressSettings;
 import org.skep.ingress.route.Site;
 import org.skep.ingress.route.Tls;
+import org.skep.ingress.text.Texts;
 
 /**
  * The certificate of a site that uses TLS.

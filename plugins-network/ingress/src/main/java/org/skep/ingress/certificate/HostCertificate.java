@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.SecretValue;
-import org.skep.ingress.Texts;
+import org.skep.ingress.text.Texts;
 
 /**
  * The certificate that the proxies present for a host name. The name of the resource is the host name.

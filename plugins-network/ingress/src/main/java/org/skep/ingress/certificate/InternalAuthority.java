@@ -32,7 +32,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.SwarmView;
-import org.skep.ingress.Texts;
+import org.skep.ingress.text.Texts;
 
 /**
  * The CA for private host names. This CA is separate from the CA of the nodes, because browsers trust it.

@@ -16,10 +16,10 @@ import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.swarm.Swarm;
-import org.skep.ingress.Texts;
 import org.skep.ingress.certificate.CertificateInfo;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.route.Tls;
+import org.skep.ingress.text.Texts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

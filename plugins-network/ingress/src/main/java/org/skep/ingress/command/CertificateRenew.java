@@ -16,11 +16,11 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
-import org.skep.ingress.Texts;
 import org.skep.ingress.certificate.CertificateInfo;
 import org.skep.ingress.certificate.CertificateStatus;
 import org.skep.ingress.route.Site;
 import org.skep.ingress.route.Tls;
+import org.skep.ingress.text.Texts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -16,8 +16,8 @@ import org.skep.api.command.ShellCommand;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.ingress.route.NodeProblem;
-import org.skep.ingress.route.RouteStatus;
 import org.skep.ingress.route.TargetProbe;
+import org.skep.ingress.status.RouteStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

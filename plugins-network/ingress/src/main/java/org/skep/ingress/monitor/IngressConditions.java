@@ -12,10 +12,10 @@ import org.skep.api.alert.ConditionSource;
 import org.skep.api.alert.Severity;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
-import org.skep.ingress.Texts;
 import org.skep.ingress.certificate.CertificateInfo;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.route.NodeProblem;
+import org.skep.ingress.text.Texts;
 
 /** Reports certificates that fail or expire, and nodes that do not serve the routes. */
 @Component(service = ConditionSource.class)

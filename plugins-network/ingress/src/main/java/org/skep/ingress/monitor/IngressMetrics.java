@@ -9,7 +9,6 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.monitor.Metric;
 import org.skep.api.monitor.MetricSource;
 import org.skep.api.swarm.Swarm;
-import org.skep.ingress.LocalViews;
 import org.skep.ingress.certificate.CertificateInfo;
 
 /** The metrics of certificates. Every manager reports them from its copy of the state. */

@@ -6,9 +6,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.monitor.Panel;
 import org.skep.api.swarm.Swarm;
-import org.skep.ingress.LocalViews;
-import org.skep.ingress.route.RouteStatus;
 import org.skep.ingress.route.TargetProbe;
+import org.skep.ingress.status.RouteStatus;
 
 /** The dashboard's table of routes. */
 @Component(service = Panel.class)

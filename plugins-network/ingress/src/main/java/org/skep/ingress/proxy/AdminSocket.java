@@ -12,7 +12,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import org.skep.ingress.Texts;
+import org.skep.ingress.text.Texts;
 
 /** The command socket of an HAProxy process. Errors name only a command's first line, because a payload has a key. */
 record AdminSocket(Path path) {

@@ -8,9 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.skep.ingress.Texts;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.certificate.InternalAuthority;
+import org.skep.ingress.text.Texts;
 
 /**
  * Writes HAProxy's configuration. Routes are entries of maps, and select one of many identical backends, so a change of

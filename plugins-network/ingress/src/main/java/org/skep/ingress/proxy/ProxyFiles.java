@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.skep.api.file.TmpfsLocations;
 import org.skep.api.node.NodeConfig;
-import org.skep.ingress.Texts;
 import org.skep.ingress.certificate.HostCertificate;
+import org.skep.ingress.text.Texts;
 
 /** The paths of HAProxy's files. HAProxy also uses the paths as the names of maps and certificates at its socket. */
 record ProxyFiles(Path directory) {

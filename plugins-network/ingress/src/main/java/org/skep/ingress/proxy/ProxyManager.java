@@ -41,11 +41,11 @@ import org.skep.api.swarm.NodeResources;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.Watch;
-import org.skep.ingress.Texts;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.route.NodeProblem;
 import org.skep.ingress.route.ProxySettings;
 import org.skep.ingress.route.Site;
+import org.skep.ingress.text.Texts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,8 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.skep.api.swarm.NodeInfo;
 import org.skep.api.swarm.SwarmView;
-import org.skep.ingress.IngressSettings;
-import org.skep.ingress.Texts;
+import org.skep.ingress.text.Texts;
 
 /** The reason why a node does not serve the current routes. Nodes report the reason as a network warning. */
 public record NodeProblem(String hostname, String reason) {

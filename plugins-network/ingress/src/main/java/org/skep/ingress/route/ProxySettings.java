@@ -5,8 +5,6 @@ import java.util.Optional;
 import org.skep.api.swarm.NodeInfo;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.SwarmView;
-import org.skep.ingress.IngressSettings;
-import org.skep.ingress.acme.AcmeAccount;
 
 /**
  * The settings that the nodes' proxies need. The resource exists only while the swarm has a route.
@@ -25,19 +23,19 @@ public record ProxySettings(
     public static final ResourceType<ProxySettings> TYPE =
             ResourceType.of("proxy", ProxySettings.class).deliveredToNodes();
 
-    static final String NAME = "settings";
+    public static final String NAME = "settings";
 
     public static Optional<ProxySettings> of(SwarmView view) {
         return view.get(TYPE, NAME);
     }
 
-    static ProxySettings desired(SwarmView view) {
+    public static ProxySettings desired(SwarmView view, String thumbprint) {
         String label = view.setting(IngressSettings.NODE_LABEL);
         return new ProxySettings(
                 IngressSettings.httpPort(view),
                 IngressSettings.httpsPort(view),
                 IngressSettings.trustedProxies(view),
-                AcmeAccount.of(view).map(AcmeAccount::thumbprint).orElse(""),
+                thumbprint,
                 label.isEmpty(),
                 label.isEmpty() ? List.of() : nodesWithLabel(label, view));
     }

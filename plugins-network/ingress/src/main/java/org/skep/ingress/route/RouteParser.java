@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
-import org.skep.ingress.Texts;
+import org.skep.ingress.text.Texts;
 
 /**
  * Parses routes. The parts of a route appear in HAProxy's maps and commands, so the patterns accept only characters

@@ -10,8 +10,7 @@ import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.SwarmView;
-import org.skep.ingress.IngressSettings;
-import org.skep.ingress.Texts;
+import org.skep.ingress.text.Texts;
 
 /**
  * The routes that the services' labels and the settings declare.

@@ -6,14 +6,13 @@ import org.skep.api.SkepException;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.SwarmView;
-import org.skep.ingress.IngressSettings;
 
 /** Checks new routes against the other services and the settings. */
 public final class RouteValidator {
 
     private RouteValidator() {}
 
-    static void check(ServiceDefinition service, List<ServiceDefinition> others, SwarmView view) {
+    public static void check(ServiceDefinition service, List<ServiceDefinition> others, SwarmView view) {
         checkMode(service);
         SiteBuilder sites = sitesOf(others, IngressSettings.dashboard(view));
         for (String text : service.values(Route.OPTION)) {

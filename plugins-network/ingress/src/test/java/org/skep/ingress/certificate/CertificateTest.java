@@ -25,9 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.alert.Condition;
+import org.skep.ingress.RouteController;
 import org.skep.ingress.monitor.IngressConditions;
 import org.skep.ingress.route.Route;
-import org.skep.ingress.route.RouteController;
 import org.skep.testkit.TestService;
 import org.skep.testkit.TestSwarm;
 

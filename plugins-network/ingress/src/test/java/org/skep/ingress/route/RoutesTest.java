@@ -14,7 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.swarm.Setting;
 import org.skep.api.swarm.TaskInfo;
-import org.skep.ingress.IngressSettings;
+import org.skep.ingress.RouteController;
+import org.skep.ingress.RouteExtension;
+import org.skep.ingress.status.RouteStatus;
 import org.skep.testkit.TestService;
 import org.skep.testkit.TestSwarm;
 

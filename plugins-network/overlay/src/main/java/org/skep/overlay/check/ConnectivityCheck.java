@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.HostPath;
 import org.skep.api.network.NetworkMap;
-import org.skep.overlay.OverlayNetwork;
+import org.skep.overlay.config.OverlayNetwork;
 
 /**
  * Tests connectivity from this host to the other hosts on an overlay network, and diagnoses failures. The check queries

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.skep.api.SkepException;
-import org.skep.overlay.HostSystem;
+import org.skep.overlay.host.HostSystem;
 
 /** The programs and kernel features that overlay networks require. */
 final class HostRequirements {

@@ -26,8 +26,8 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.network.HostNetworking;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.PublishedPort;
-import org.skep.overlay.HostSystem;
-import org.skep.overlay.LinuxHostSystem;
+import org.skep.overlay.host.HostSystem;
+import org.skep.overlay.host.LinuxHostSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

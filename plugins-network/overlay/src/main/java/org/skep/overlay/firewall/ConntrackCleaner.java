@@ -16,11 +16,11 @@ import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.runtime.PublishedPort;
-import org.skep.overlay.DataPlaneConfig;
-import org.skep.overlay.HostSystem;
-import org.skep.overlay.IngressPort;
-import org.skep.overlay.OverlayNetwork;
-import org.skep.overlay.PortReservations;
+import org.skep.overlay.config.DataPlaneConfig;
+import org.skep.overlay.config.IngressPort;
+import org.skep.overlay.config.OverlayNetwork;
+import org.skep.overlay.config.PortReservations;
+import org.skep.overlay.host.HostSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.skep.api.network.Cidr;
-import org.skep.overlay.DataPlaneConfig;
-import org.skep.overlay.OverlayNetwork;
+import org.skep.overlay.config.DataPlaneConfig;
+import org.skep.overlay.config.OverlayNetwork;
 import org.skep.overlay.firewall.NftablesTable.Chain;
-import org.skep.overlay.link.PolicyRouting;
+import org.skep.overlay.routing.PolicyRouting;
 
 /**
  * The nftables rules that redirect the DNS queries of tasks to this host's DNS server. While that server is down, the

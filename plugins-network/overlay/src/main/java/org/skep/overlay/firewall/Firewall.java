@@ -8,11 +8,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.overlay.DataPlaneConfig;
-import org.skep.overlay.HostSystem;
-import org.skep.overlay.OverlayNetwork;
-import org.skep.overlay.link.PolicyRouting;
-import org.skep.overlay.wireguard.WireGuard;
+import org.skep.overlay.config.DataPlaneConfig;
+import org.skep.overlay.config.OverlayNetwork;
+import org.skep.overlay.host.HostSystem;
+import org.skep.overlay.routing.PolicyRouting;
 
 /**
  * Writes this host's IPv4 firewall state: Skep's nftables table, and iptables chains that let overlay traffic pass the
@@ -89,8 +88,8 @@ public final class Firewall {
         }
         config.overlays().stream()
                 .filter(OverlayNetwork::encrypted)
-                .map(overlay ->
-                        INPUT_CHAIN + " -i " + WireGuard.LINK + " -p udp --dport " + overlay.port() + " -j ACCEPT")
+                .map(overlay -> INPUT_CHAIN + " -i " + HostSystem.WIREGUARD_LINK + " -p udp --dport " + overlay.port()
+                        + " -j ACCEPT")
                 .distinct()
                 .forEach(rules::add);
         Set<String> hostPortAddresses = new TreeSet<>();

@@ -11,14 +11,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkMap.Host;
-import org.skep.overlay.ContainerAddresses;
-import org.skep.overlay.DataPlaneConfig;
-import org.skep.overlay.MacAddresses;
-import org.skep.overlay.OverlayNetwork;
+import org.skep.overlay.config.ContainerAddresses;
+import org.skep.overlay.config.DataPlaneConfig;
+import org.skep.overlay.config.MacAddresses;
+import org.skep.overlay.config.OverlayNetwork;
+import org.skep.overlay.config.RoutingMarks;
 import org.skep.overlay.firewall.NftablesTable.Chain;
 import org.skep.overlay.firewall.NftablesTable.Elements;
-import org.skep.overlay.link.PolicyRouting;
-import org.skep.overlay.wireguard.WireGuard;
+import org.skep.overlay.host.HostSystem;
+import org.skep.overlay.routing.PolicyRouting;
 
 /**
  * Builds this host's IPv4 nftables table from the base chains and the rules of each service. Replies return through the
@@ -138,9 +139,9 @@ final class Ipv4Rules {
             output.add(match + "notrack");
         });
         vxlanMatches(/* encrypted= */ true).forEach(match -> {
-            prerouting.add(match + "iifname != \"" + WireGuard.LINK + "\" drop");
+            prerouting.add(match + "iifname != \"" + HostSystem.WIREGUARD_LINK + "\" drop");
             prerouting.add(match + "notrack");
-            output.add(match + "oifname != \"" + WireGuard.LINK + "\" drop");
+            output.add(match + "oifname != \"" + HostSystem.WIREGUARD_LINK + "\" drop");
             output.add(match + "notrack");
         });
         // Here and below, the most selective match comes first.

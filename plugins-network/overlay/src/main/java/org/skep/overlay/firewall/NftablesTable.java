@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Map.Entry;
 import java.util.stream.Collectors;
-import org.skep.overlay.HostSystem;
+import org.skep.overlay.host.HostSystem;
 
 /**
  * The contents of an nftables table. Renders a script that replaces the table, or that updates a previous version.

@@ -13,12 +13,11 @@ import org.skep.api.network.NetworkMap.Attachment;
 import org.skep.api.network.NetworkMap.Service;
 import org.skep.api.network.NetworkMap.Task;
 import org.skep.api.runtime.PublishedPort;
-import org.skep.overlay.DataPlaneConfig;
-import org.skep.overlay.IngressPort;
-import org.skep.overlay.OverlayNetwork;
-import org.skep.overlay.PortReservations;
+import org.skep.overlay.config.DataPlaneConfig;
+import org.skep.overlay.config.IngressPort;
+import org.skep.overlay.config.OverlayNetwork;
+import org.skep.overlay.config.PortReservations;
 import org.skep.overlay.firewall.NftablesTable.Chain;
-import org.skep.overlay.link.ForwardingEntries;
 
 /**
  * The firewall rules and forwarding entries of one service. The service's virtual IPs and published ports are

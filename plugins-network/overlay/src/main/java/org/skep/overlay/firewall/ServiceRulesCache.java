@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.NetworkMap.Service;
 import org.skep.api.network.NetworkMap.Task;
-import org.skep.overlay.DataPlaneConfig;
+import org.skep.overlay.config.DataPlaneConfig;
 
 /** Caches the rules of each service, because a change usually affects one of thousands of tasks. */
 public final class ServiceRulesCache {

@@ -1,6 +1,5 @@
 package org.skep.overlay.ipv6;
 
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,17 +14,14 @@ import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkMap;
-import org.skep.overlay.ContainerAddresses;
-import org.skep.overlay.HostSystem;
-import org.skep.overlay.OverlayNetwork;
+import org.skep.overlay.config.ContainerAddresses;
+import org.skep.overlay.config.OverlayNetwork;
 import org.skep.overlay.firewall.ConntrackCleaner;
 import org.skep.overlay.firewall.NftablesTable;
+import org.skep.overlay.host.HostSystem;
 
 /** Writes the IPv6 neighbor entries, virtual IPs and nftables table of dual-stack networks. Not thread-safe. */
 public final class Ipv6DataPlane {
-
-    /** Exists if the kernel has IPv6 enabled. */
-    private static final Path IF_INET6 = Path.of("/proc/net/if_inet6");
 
     private static final Pattern NEIGHBOR = Pattern.compile("(?m)^([0-9a-f:]+) lladdr ([0-9a-f:]{17}) ");
     private static final Pattern VIP_ADDRESS = Pattern.compile(" inet6 ([0-9a-f:]+)/128 ");
@@ -58,11 +54,7 @@ public final class Ipv6DataPlane {
     }
 
     public boolean supports(OverlayNetwork overlay) {
-        return overlay.ipv6().isEmpty() || isEnabled(host);
-    }
-
-    public static boolean isEnabled(HostSystem host) {
-        return host.exists(IF_INET6);
+        return overlay.ipv6().isEmpty() || host.hasIpv6();
     }
 
     /** Returns a warning if a network needs IPv6 and the host has it disabled. */

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.NetworkMap.Attachment;
-import org.skep.overlay.MacAddresses;
-import org.skep.overlay.OverlayNetwork;
+import org.skep.overlay.config.MacAddresses;
+import org.skep.overlay.config.OverlayNetwork;
 
 /**
  * The IPv6 addresses on one network.

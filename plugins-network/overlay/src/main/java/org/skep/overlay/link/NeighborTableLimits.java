@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.skep.api.SkepException;
-import org.skep.overlay.HostSystem;
+import org.skep.overlay.host.HostSystem;
 
 /**
  * Raises the size of the kernel's neighbor (ARP) tables to the values that Docker's overlay driver sets. By default,

@@ -12,12 +12,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.skep.api.network.Cidr;
-import org.skep.overlay.DataPlaneConfig;
-import org.skep.overlay.HostSystem;
-import org.skep.overlay.MacAddresses;
-import org.skep.overlay.OverlayNetwork;
+import org.skep.overlay.config.DataPlaneConfig;
+import org.skep.overlay.config.MacAddresses;
+import org.skep.overlay.config.OverlayNetwork;
+import org.skep.overlay.firewall.ForwardingEntries;
+import org.skep.overlay.firewall.ForwardingEntries.Batches;
 import org.skep.overlay.firewall.ServiceRules;
-import org.skep.overlay.link.ForwardingEntries.Batches;
+import org.skep.overlay.host.HostSystem;
 import org.skep.overlay.wireguard.WireGuard;
 
 /**
@@ -29,7 +30,6 @@ public final class OverlayLinks {
     /** The bytes that VXLAN encapsulation adds to a packet. */
     private static final int VXLAN_OVERHEAD = 50;
 
-    public static final int DEFAULT_MTU = 1500;
     private static final int MAX_MTU = 9000;
 
     /** Has a subdirectory for each interface. */
@@ -57,7 +57,7 @@ public final class OverlayLinks {
 
     /** Returns the MTU for tasks on the network. */
     public int mtu(OverlayNetwork overlay, Optional<Cidr> dataAddress) {
-        int underlayMtu = dataAddress.flatMap(host::mtu).orElse(DEFAULT_MTU);
+        int underlayMtu = dataAddress.flatMap(host::mtu).orElse(HostSystem.DEFAULT_MTU);
         int overhead = overlay.encrypted() ? VXLAN_OVERHEAD + WireGuard.OVERHEAD : VXLAN_OVERHEAD;
         return overlay.mtu().orElse(Math.min(underlayMtu, MAX_MTU) - overhead);
     }
@@ -139,7 +139,7 @@ public final class OverlayLinks {
         return details.contains(" mtu " + mtu + " ")
                 && details.contains(" id " + overlay.vni() + " ")
                 && details.contains(" dstport " + overlay.port() + " ")
-                && details.contains(" dev " + WireGuard.LINK + " ") == overlay.encrypted()
+                && details.contains(" dev " + HostSystem.WIREGUARD_LINK + " ") == overlay.encrypted()
                 && (localArguments.isEmpty() ? !details.contains(" local ") : details.contains(" " + localArguments));
     }
 

@@ -9,12 +9,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
-import org.skep.overlay.HostSystem;
-import org.skep.overlay.MacAddresses;
-import org.skep.overlay.OverlayNetwork;
-import org.skep.overlay.Sandboxes;
-import org.skep.overlay.Sandboxes.Endpoint;
-import org.skep.overlay.Sandboxes.Sandbox;
+import org.skep.overlay.config.MacAddresses;
+import org.skep.overlay.config.OverlayNetwork;
+import org.skep.overlay.host.HostSystem;
+import org.skep.overlay.host.Sandboxes;
+import org.skep.overlay.host.Sandboxes.Endpoint;
+import org.skep.overlay.host.Sandboxes.Sandbox;
 
 /**
  * Checks and repairs two settings inside a task's network namespace that the data plane needs and that the Docker

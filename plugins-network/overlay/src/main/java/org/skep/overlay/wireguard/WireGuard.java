@@ -14,10 +14,9 @@ import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkMap;
-import org.skep.overlay.DataPlaneConfig;
-import org.skep.overlay.HostSystem;
-import org.skep.overlay.OverlayNetwork;
-import org.skep.overlay.link.OverlayLinks;
+import org.skep.overlay.config.DataPlaneConfig;
+import org.skep.overlay.config.OverlayNetwork;
+import org.skep.overlay.host.HostSystem;
 
 /**
  * Manages the WireGuard interface that carries the traffic of encrypted networks between hosts. The tunnel has no
@@ -25,8 +24,6 @@ import org.skep.overlay.link.OverlayLinks;
  * send through the tunnel. Not thread-safe.
  */
 public final class WireGuard {
-
-    public static final String LINK = "skepwg";
 
     /** The bytes that WireGuard adds to a packet. */
     public static final int OVERHEAD = 60;
@@ -38,7 +35,7 @@ public final class WireGuard {
     private static final String PLACEHOLDER_ADDRESS = "127.0.0.2";
 
     private static final String USERSPACE_PROGRAM = "wireguard-go";
-    private static final Path LINK_CONF_DIRECTORY = Path.of("/proc/sys/net/ipv4/conf", LINK);
+    private static final Path LINK_CONF_DIRECTORY = Path.of("/proc/sys/net/ipv4/conf", HostSystem.WIREGUARD_LINK);
     private static final Path TUN = Path.of("/dev/net/tun");
     private static final String TEST_INTERFACE = "skepwgtrial";
 
@@ -75,7 +72,8 @@ public final class WireGuard {
             return;
         }
         String publicKey = interfaceExists()
-                ? host.run("", "wg", "show", LINK, "public-key").strip()
+                ? host.run("", "wg", "show", HostSystem.WIREGUARD_LINK, "public-key")
+                        .strip()
                 : "";
         if (WireGuardKey.isValidPublicKey(publicKey)) {
             key = new WireGuardKey(publicKey, Optional.empty());
@@ -130,7 +128,13 @@ public final class WireGuard {
         }
         WireGuardKey newKey = WireGuardKey.generate(host);
         if (interfaceExists()) {
-            host.run(newKey.privateKey().orElseThrow(), "wg", "set", LINK, "private-key", "/dev/stdin");
+            host.run(
+                    newKey.privateKey().orElseThrow(),
+                    "wg",
+                    "set",
+                    HostSystem.WIREGUARD_LINK,
+                    "private-key",
+                    "/dev/stdin");
         }
         key = newKey;
         keyListener.accept(key.publicKey());
@@ -156,18 +160,20 @@ public final class WireGuard {
         }
         Optional<Integer> underlayMtu = host.mtu(address);
         host.run(
-                "link set " + LINK + " mtu " + (underlayMtu.orElse(OverlayLinks.DEFAULT_MTU) - OVERHEAD) + " up\n"
+                "link set " + HostSystem.WIREGUARD_LINK + " mtu "
+                        + (underlayMtu.orElse(HostSystem.DEFAULT_MTU) - OVERHEAD) + " up\n"
                         // Behind NAT, no real interface has the data path address that other hosts send to, so add that
                         // address here.
                         + "addr replace " + (underlayMtu.isPresent() ? PLACEHOLDER_ADDRESS : address.hostAddress())
-                        + "/32 dev " + LINK
+                        + "/32 dev " + HostSystem.WIREGUARD_LINK
                         + "\n",
                 "ip",
                 "-batch",
                 "-");
         host.write(LINK_CONF_DIRECTORY.resolve("rp_filter"), "2");
         try {
-            host.run("", "wg", "set", LINK, "listen-port", String.valueOf(overlay.wireGuardPort()));
+            host.run(
+                    "", "wg", "set", HostSystem.WIREGUARD_LINK, "listen-port", String.valueOf(overlay.wireGuardPort()));
         } catch (SkepException e) {
             throw encryptionUnavailable(
                     overlay, "port " + overlay.wireGuardPort() + "/udp of this host: " + e.getMessage());
@@ -177,7 +183,7 @@ public final class WireGuard {
     }
 
     private LinkState linkState(OverlayNetwork overlay, Cidr dataAddress) {
-        return new LinkState(host.interfaceIndex(LINK), overlay.wireGuardPort(), dataAddress);
+        return new LinkState(host.interfaceIndex(HostSystem.WIREGUARD_LINK), overlay.wireGuardPort(), dataAddress);
     }
 
     private void createInterface() throws InterruptedException {
@@ -185,12 +191,12 @@ public final class WireGuard {
             renewKey(); // The private key was lost with the previous interface.
         }
         if (inKernel) {
-            host.run("", "ip", "link", "add", LINK, "type", "wireguard");
+            host.run("", "ip", "link", "add", HostSystem.WIREGUARD_LINK, "type", "wireguard");
         } else {
             // Use a new session, so that the process outlives the daemon and ignores signals from its terminal.
-            host.run("", "setsid", USERSPACE_PROGRAM, LINK);
+            host.run("", "setsid", USERSPACE_PROGRAM, HostSystem.WIREGUARD_LINK);
         }
-        host.run(key.privateKey().orElseThrow(), "wg", "set", LINK, "private-key", "/dev/stdin");
+        host.run(key.privateKey().orElseThrow(), "wg", "set", HostSystem.WIREGUARD_LINK, "private-key", "/dev/stdin");
     }
 
     private static SkepException encryptionUnavailable(OverlayNetwork overlay, String reason) {
@@ -230,7 +236,7 @@ public final class WireGuard {
 
     private void updatePeers(Map<String, String> current, Map<String, String> desired, int port)
             throws InterruptedException {
-        List<String> command = new ArrayList<>(List.of("wg", "set", LINK));
+        List<String> command = new ArrayList<>(List.of("wg", "set", HostSystem.WIREGUARD_LINK));
         desired.forEach((address, peerKey) -> {
             if (!peerKey.equals(current.get(address))) {
                 // The keepalive triggers a handshake immediately, so a new key takes effect as soon as it is received.
@@ -251,7 +257,7 @@ public final class WireGuard {
 
     private Map<String, String> readPeers() throws InterruptedException {
         Map<String, String> found = new HashMap<>();
-        Matcher lines = PEER.matcher(host.run("", "wg", "show", LINK, "allowed-ips"));
+        Matcher lines = PEER.matcher(host.run("", "wg", "show", HostSystem.WIREGUARD_LINK, "allowed-ips"));
         while (lines.find()) {
             found.put(lines.group(2), lines.group(1));
         }
@@ -262,7 +268,7 @@ public final class WireGuard {
     public void tearDown() throws InterruptedException {
         linkState = Optional.empty();
         if (interfaceExists()) {
-            host.run("", "ip", "link", "del", LINK);
+            host.run("", "ip", "link", "del", HostSystem.WIREGUARD_LINK);
             if (key.privateKey().isEmpty()) {
                 renewKey();
             }

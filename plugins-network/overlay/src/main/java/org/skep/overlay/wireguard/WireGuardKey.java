@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.skep.overlay.HostSystem;
+import org.skep.overlay.host.HostSystem;
 
 /**
  * A WireGuard key pair in the Base64 format of {@code wg}.

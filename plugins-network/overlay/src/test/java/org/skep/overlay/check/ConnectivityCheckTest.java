@@ -12,8 +12,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.HostPath;
-import org.skep.overlay.OverlayNetwork;
 import org.skep.overlay.TwoHostSwarm;
+import org.skep.overlay.config.OverlayNetwork;
 
 class ConnectivityCheckTest {
 

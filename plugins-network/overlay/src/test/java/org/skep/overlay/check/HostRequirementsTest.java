@@ -9,7 +9,7 @@ import org.skep.api.SkepException;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.overlay.FakeMachine;
-import org.skep.overlay.HostSystem;
+import org.skep.overlay.host.HostSystem;
 
 class HostRequirementsTest {
 

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.network.NetworkMap.Service;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.PublishedPort.Protocol;
-import org.skep.overlay.ContainerAddresses;
-import org.skep.overlay.ContainerAddresses.DnsClient;
-import org.skep.overlay.DataPlaneConfig;
 import org.skep.overlay.DnsServerBinding;
-import org.skep.overlay.IngressPort;
-import org.skep.overlay.OverlayNetwork;
 import org.skep.overlay.TwoHostSwarm;
+import org.skep.overlay.config.ContainerAddresses;
+import org.skep.overlay.config.ContainerAddresses.DnsClient;
+import org.skep.overlay.config.DataPlaneConfig;
+import org.skep.overlay.config.IngressPort;
+import org.skep.overlay.config.OverlayNetwork;
 
 class Ipv4RulesTest {
 

@@ -18,11 +18,11 @@ import org.skep.api.network.NetworkMap.Host;
 import org.skep.api.network.NetworkMap.Service;
 import org.skep.api.network.NetworkMap.SwarmNetwork;
 import org.skep.api.network.NetworkMap.Task;
-import org.skep.overlay.ContainerAddresses;
 import org.skep.overlay.DataPlane;
 import org.skep.overlay.FakeMachine;
-import org.skep.overlay.PortReservations;
 import org.skep.overlay.TwoHostSwarm;
+import org.skep.overlay.config.ContainerAddresses;
+import org.skep.overlay.config.PortReservations;
 import org.skep.overlay.wireguard.WireGuard;
 
 class Ipv6DataPlaneTest {

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkMap.SwarmNetwork;
 import org.skep.overlay.FakeMachine;
-import org.skep.overlay.OverlayNetwork;
-import org.skep.overlay.Sandboxes.Endpoint;
-import org.skep.overlay.Sandboxes.Sandbox;
 import org.skep.overlay.TwoHostSwarm;
+import org.skep.overlay.config.OverlayNetwork;
+import org.skep.overlay.host.Sandboxes.Endpoint;
+import org.skep.overlay.host.Sandboxes.Sandbox;
 
 /** The fake machine does not apply repairs, so each fault remains. */
 class TaskInterfaceCheckTest {

@@ -16,9 +16,10 @@ import org.skep.api.network.NetworkMap.Host;
 import org.skep.api.network.NetworkMap.SwarmNetwork;
 import org.skep.overlay.DataPlane;
 import org.skep.overlay.FakeMachine;
-import org.skep.overlay.OverlayNetwork;
-import org.skep.overlay.PortReservations;
 import org.skep.overlay.TwoHostSwarm;
+import org.skep.overlay.config.OverlayNetwork;
+import org.skep.overlay.config.PortReservations;
+import org.skep.overlay.host.HostSystem;
 
 class WireGuardTest {
 
@@ -72,11 +73,11 @@ class WireGuardTest {
     void interfaceExistsOnlyWithEncryptedNetwork() throws Exception {
         wireGuard.detect();
         plane.ensure(map(), TwoHostSwarm.FRONT);
-        assertThat(machine.interfaceIndex(WireGuard.LINK)).isEmpty();
+        assertThat(machine.interfaceIndex(HostSystem.WIREGUARD_LINK)).isEmpty();
         plane.ensure(map(), SAFE);
-        assertThat(machine.interfaceIndex(WireGuard.LINK)).isPresent();
+        assertThat(machine.interfaceIndex(HostSystem.WIREGUARD_LINK)).isPresent();
         plane.release(map(), "s");
-        assertThat(machine.interfaceIndex(WireGuard.LINK)).isEmpty();
+        assertThat(machine.interfaceIndex(HostSystem.WIREGUARD_LINK)).isEmpty();
     }
 
     @Test
@@ -118,7 +119,7 @@ class WireGuardTest {
         assertThat(announced).hasSize(2).containsOnly(machine.linkKey());
         assertThat(machine.peers).containsOnlyKeys(TWO);
 
-        machine.run("", "ip", "link", "del", WireGuard.LINK);
+        machine.run("", "ip", "link", "del", HostSystem.WIREGUARD_LINK);
         machine.run("", "ip", "link", "del", "sv9100002");
         plane.quickCheck(map());
         assertThat(announced).hasSize(3).endsWith(machine.linkKey());

@@ -3,7 +3,7 @@ package org.skep.alerts.condition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import org.skep.alerts.Texts;
+import org.skep.alerts.text.Texts;
 import org.skep.api.alert.Condition;
 import org.skep.api.alert.Severity;
 import org.skep.api.swarm.BackupInfo;

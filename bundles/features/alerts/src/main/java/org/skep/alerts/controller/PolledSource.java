@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
-import org.skep.alerts.Texts;
+import org.skep.alerts.text.Texts;
 import org.skep.api.alert.Condition;
 import org.skep.api.alert.ConditionSource;
 import org.skep.api.text.Secrecy;

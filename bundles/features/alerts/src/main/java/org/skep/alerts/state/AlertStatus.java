@@ -3,7 +3,7 @@ package org.skep.alerts.state;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.skep.alerts.Texts;
+import org.skep.alerts.text.Texts;
 import org.skep.api.swarm.SwarmView;
 
 /**

@@ -5,9 +5,10 @@ import java.util.Arrays;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.node.NodeFacts.Facts;
-import org.skep.node.NodeLifecycle;
-import org.skep.node.join.AddressResolver;
-import org.skep.node.join.ManagerPortCheck;
+import org.skep.node.address.AddressResolver;
+import org.skep.node.address.ManagerPortCheck;
+import org.skep.node.lifecycle.LocalRoleController;
+import org.skep.node.lifecycle.NodeLifecycle;
 import org.skep.node.state.AddressConfig;
 
 /** Promotes and demotes this node. The worker components keep running, so tasks are not affected. */

@@ -12,8 +12,8 @@ import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.store.ObjectChange;
-import org.skep.store.Inventory;
 import org.skep.store.View;
+import org.skep.store.backup.Inventory;
 
 class TaskInternerTest {
 

@@ -25,6 +25,7 @@ import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.ApiVersion;
 import org.skep.docker.api.http.DefaultHeadersExchange;
 import org.skep.docker.api.http.DisconnectWatcher;
+import org.skep.docker.api.http.EngineAccess;
 import org.skep.docker.api.http.ErrorResponse;
 import org.skep.docker.api.http.LocalEngineClient;
 import org.skep.docker.api.http.ReadHandlers;

@@ -29,6 +29,8 @@ import org.skep.control.Nodes;
 import org.skep.control.Services;
 import org.skep.control.Swarm;
 import org.skep.control.Tasks;
+import org.skep.docker.api.http.EngineAccess;
+import org.skep.docker.api.http.EngineResponse;
 import org.skep.docker.api.testing.PartialStub;
 import org.skep.docker.api.testing.RecordingExchange;
 import org.skep.http.Exchange;

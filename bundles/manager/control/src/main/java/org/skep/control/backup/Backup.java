@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.store.ObjectChange;
-import org.skep.store.Inventory;
 import org.skep.store.View;
+import org.skep.store.backup.Inventory;
 
 /**
  * A snapshot of the swarm's state, including its secrets and the CA's private key.

@@ -25,7 +25,7 @@ import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Times;
 import org.skep.protocol.store.BackupHeader;
 import org.skep.protocol.store.ObjectChange;
-import org.skep.store.Inventory;
+import org.skep.store.backup.Inventory;
 
 /**
  * Encrypts and decrypts backup files with a passphrase. Numbers are big-endian. The columns are offset and length:

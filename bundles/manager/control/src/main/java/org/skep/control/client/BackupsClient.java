@@ -16,7 +16,7 @@ import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.store.ObjectChange.ObjectCase;
-import org.skep.store.Inventory;
+import org.skep.store.backup.Inventory;
 
 /** Implements {@link Backups} with calls to the leader. */
 record BackupsClient(LeaderStub api, Supplier<String> localNodeId) implements Backups {

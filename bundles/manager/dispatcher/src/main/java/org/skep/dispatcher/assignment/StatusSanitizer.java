@@ -2,8 +2,8 @@ package org.skep.dispatcher.assignment;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.skep.dispatcher.TextSanitizer;
-import org.skep.dispatcher.TimeRange;
+import org.skep.dispatcher.text.TextSanitizer;
+import org.skep.dispatcher.text.TimeRange;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;

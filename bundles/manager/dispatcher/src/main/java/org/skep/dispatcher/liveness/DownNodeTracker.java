@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.skep.dispatcher.session.HeartbeatTimeouts;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Node;

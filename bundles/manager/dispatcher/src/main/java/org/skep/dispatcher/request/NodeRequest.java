@@ -28,7 +28,7 @@ public final class NodeRequest {
     private boolean finished;
 
     /** @param onFinished called once when the request finishes */
-    NodeRequest(
+    public NodeRequest(
             String nodeId, ReachRequest request, MessageSink<FromNode> responses, Consumer<NodeRequest> onFinished) {
         this.nodeId = nodeId;
         this.request = request;
@@ -36,24 +36,24 @@ public final class NodeRequest {
         this.onFinished = onFinished;
     }
 
-    String nodeId() {
+    public String nodeId() {
         return nodeId;
     }
 
-    ReachRequest request() {
+    public ReachRequest request() {
         return request;
     }
 
-    synchronized boolean finished() {
+    public synchronized boolean finished() {
         return finished;
     }
 
-    synchronized boolean isAccepted() {
+    public synchronized boolean isAccepted() {
         return node != null;
     }
 
     /** @param nodeName the node's display name */
-    static SkepException connectionLost(String nodeName) {
+    public static SkepException connectionLost(String nodeName) {
         return SkepException.state(
                 "NODE_UNREACHABLE",
                 "lost the connection to node " + nodeName,
@@ -61,7 +61,7 @@ public final class NodeRequest {
     }
 
     /** Fails the request at both ends. */
-    void fail(SkepException cause) {
+    public void fail(SkepException cause) {
         finish(requester -> requester.fail(cause), nodeSink -> nodeSink.fail(cause));
     }
 
@@ -91,7 +91,7 @@ public final class NodeRequest {
      *
      * @return the sink for the node's responses
      */
-    MessageSink<FromNode> accept(MessageSink<ToNode> toNode) {
+    public MessageSink<FromNode> accept(MessageSink<ToNode> toNode) {
         ToNode buffered;
         synchronized (this) {
             if (finished || node != null) {
@@ -113,7 +113,7 @@ public final class NodeRequest {
     }
 
     /** Returns the sink for the requester's messages. */
-    MessageSink<ToNode> requesterSink() {
+    public MessageSink<ToNode> requesterSink() {
         return new RequesterSink();
     }
 

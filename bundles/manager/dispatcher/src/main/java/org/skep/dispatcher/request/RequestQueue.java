@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.skep.api.SkepException;
-import org.skep.dispatcher.session.CloseReason;
-import org.skep.dispatcher.session.MessageStream;
+import org.skep.dispatcher.stream.CloseReason;
+import org.skep.dispatcher.stream.MessageStream;
 import org.skep.protocol.reach.ReachRequest;
 
 /** The requests to a node in one session. Confined to the dispatcher loop unless noted. */

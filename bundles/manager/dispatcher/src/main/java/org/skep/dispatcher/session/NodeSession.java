@@ -6,10 +6,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.skep.dispatcher.TextSanitizer;
 import org.skep.dispatcher.assignment.AssignmentSet;
 import org.skep.dispatcher.request.NodeRequest;
 import org.skep.dispatcher.request.RequestQueue;
+import org.skep.dispatcher.stream.CloseReason;
+import org.skep.dispatcher.stream.LocalMessageStream;
+import org.skep.dispatcher.stream.MessageStream;
+import org.skep.dispatcher.text.TextSanitizer;
 import org.skep.dispatcher.topology.NetworkTopology;
 import org.skep.dispatcher.topology.PendingTopology;
 import org.skep.protocol.AssignmentsMessage;
@@ -64,7 +67,7 @@ public final class NodeSession {
         this.lastContact = opened;
     }
 
-    String id() {
+    public String id() {
         return id;
     }
 
@@ -72,7 +75,7 @@ public final class NodeSession {
         return nodeId;
     }
 
-    SessionPeer peer() {
+    public SessionPeer peer() {
         return peer;
     }
 
@@ -80,7 +83,7 @@ public final class NodeSession {
         return description;
     }
 
-    boolean isOpen() {
+    public boolean isOpen() {
         return open;
     }
 
@@ -89,7 +92,7 @@ public final class NodeSession {
      * so a late call from an abandoned remote session could otherwise replace a stream of the leader's own agent, and
      * the agent would not notice.
      */
-    boolean acceptsRemoteStreams() {
+    public boolean acceptsRemoteStreams() {
         return open && !(sessionStream instanceof LocalMessageStream);
     }
 
@@ -102,21 +105,21 @@ public final class NodeSession {
         return lastContact;
     }
 
-    DisconnectNotice disconnectNotice() {
+    public DisconnectNotice disconnectNotice() {
         return disconnectNotice;
     }
 
-    void setDisconnectNotice(DisconnectNotice value) {
+    public void setDisconnectNotice(DisconnectNotice value) {
         disconnectNotice = value;
     }
 
-    void updateDescription(NodeDescription value, SessionPeer from) {
+    public void updateDescription(NodeDescription value, SessionPeer from) {
         description = TextSanitizer.sanitize(value);
         peer = from;
     }
 
     /** Returns the node object, marked READY and updated with this session's description and addresses. */
-    Node toRegisteredNode(Node node) {
+    public Node toRegisteredNode(Node node) {
         NodeStatus.Builder status = node.getStatus().toBuilder()
                 .setState(NodeStatus.State.READY)
                 .clearMessage()
@@ -133,14 +136,14 @@ public final class NodeSession {
     }
 
     /** Replaces the stream of session messages, and closes the old one. */
-    void setSessionStream(MessageStream<SessionMessage> messageStream) {
+    public void setSessionStream(MessageStream<SessionMessage> messageStream) {
         MessageStream<SessionMessage> old = sessionStream;
         sessionStream = messageStream;
         sessionMessageDue = true;
         old.end(CloseReason.replaced());
     }
 
-    boolean usesSessionStream(MessageStream<SessionMessage> messageStream) {
+    public boolean usesSessionStream(MessageStream<SessionMessage> messageStream) {
         return sessionStream == messageStream;
     }
 
@@ -150,7 +153,7 @@ public final class NodeSession {
         assignments = Optional.of(new AssignmentStream(nodeId, description.getFeatureLevel(), topology, messageStream));
     }
 
-    void removeAssignmentStream(MessageStream<AssignmentsMessage> messageStream) {
+    public void removeAssignmentStream(MessageStream<AssignmentsMessage> messageStream) {
         assignments = assignments.filter(stream -> stream.messageStream != messageStream);
     }
 
@@ -161,7 +164,7 @@ public final class NodeSession {
     }
 
     /** @return whether this was the current subscription stream */
-    boolean removeSubscriptionStream(MessageStream<SubscriptionMessage> messageStream) {
+    public boolean removeSubscriptionStream(MessageStream<SubscriptionMessage> messageStream) {
         boolean wasCurrent = subscriptions.filter(messageStream::equals).isPresent();
         if (wasCurrent) {
             subscriptions = Optional.empty();
@@ -174,7 +177,7 @@ public final class NodeSession {
         requests.setStream(messageStream);
     }
 
-    void removeRequestStream(MessageStream<ReachRequest> messageStream) {
+    public void removeRequestStream(MessageStream<ReachRequest> messageStream) {
         requests.removeStream(messageStream);
     }
 
@@ -197,7 +200,7 @@ public final class NodeSession {
         return host.isEmpty() ? nodeId : host + " (" + nodeId + ")";
     }
 
-    void sendSessionMessage(View view) {
+    public void sendSessionMessage(View view) {
         sessionMessageDue = true;
         flush(view);
     }
@@ -207,7 +210,7 @@ public final class NodeSession {
      *
      * @param changes changes to the tasks on this node and to delivered resources
      */
-    void assignmentsChanged(View view, Collection<Change> changes) {
+    public void assignmentsChanged(View view, Collection<Change> changes) {
         assignments.ifPresent(stream -> stream.changed(changes));
         // Most topology changes in a large swarm do not concern this node.
         if (assignments.filter(AssignmentStream::hasUnsentChanges).isPresent()) {
@@ -216,7 +219,7 @@ public final class NodeSession {
     }
 
     /** Sends the session message and the full set of assignments again. */
-    void resendAll(View view) {
+    public void resendAll(View view) {
         sessionMessageDue = true;
         assignments.ifPresent(AssignmentStream::reset);
         flush(view);
@@ -231,7 +234,7 @@ public final class NodeSession {
     }
 
     /** Sends pending messages while the streams are ready. */
-    void flush(View view) {
+    public void flush(View view) {
         runOrClose(() -> {
             Optional<Node> node = view.nodes().get(nodeId);
             if (sessionMessageDue && node.isPresent() && sessionStream.isReady()) {
@@ -268,12 +271,12 @@ public final class NodeSession {
     }
 
     /** Marks the session as closed without notifying the node, which has disconnected. */
-    void abandon() {
+    public void abandon() {
         open = false;
         requests.failAll(displayName());
     }
 
-    void end(CloseReason reason) {
+    public void end(CloseReason reason) {
         if (!open) {
             return;
         }
@@ -307,11 +310,11 @@ public final class NodeSession {
             this.assignments = new AssignmentSet(nodeId, featureLevel, pendingTopology);
         }
 
-        void reset() {
+        public void reset() {
             fullSetSent = false;
         }
 
-        void changed(Collection<Change> changes) {
+        public void changed(Collection<Change> changes) {
             if (!fullSetSent) {
                 return;
             }
@@ -334,7 +337,7 @@ public final class NodeSession {
             return new Change(later.kind(), later.id(), earlier.before(), later.after());
         }
 
-        void flush(View view) {
+        public void flush(View view) {
             if (!fullSetSent && messageStream.isReady()) {
                 fullSetSent = true;
                 unsentChanges.clear();

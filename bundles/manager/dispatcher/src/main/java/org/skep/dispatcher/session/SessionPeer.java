@@ -19,7 +19,7 @@ public record SessionPeer(String instance, String address, String managerAddress
     }
 
     /** Returns true only if the peers are known to be different daemon processes. */
-    boolean isDifferentDaemon(SessionPeer other) {
+    public boolean isDifferentDaemon(SessionPeer other) {
         return sendsFastHeartbeats() && other.sendsFastHeartbeats() && !instance.equals(other.instance);
     }
 }

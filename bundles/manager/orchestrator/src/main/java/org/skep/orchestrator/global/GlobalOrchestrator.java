@@ -1,11 +1,11 @@
 package org.skep.orchestrator.global;
 
 import java.util.function.Predicate;
-import org.skep.orchestrator.ModeOrchestrator;
-import org.skep.orchestrator.ServicePlan;
-import org.skep.orchestrator.Slot;
-import org.skep.orchestrator.SlotKey;
-import org.skep.orchestrator.TaskStates;
+import org.skep.orchestrator.plan.ModeOrchestrator;
+import org.skep.orchestrator.plan.ServicePlan;
+import org.skep.orchestrator.plan.Slot;
+import org.skep.orchestrator.plan.SlotKey;
+import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.RestartSupervisor;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec.Availability;

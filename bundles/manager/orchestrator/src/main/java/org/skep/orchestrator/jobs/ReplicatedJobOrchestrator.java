@@ -3,9 +3,9 @@ package org.skep.orchestrator.jobs;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import org.skep.orchestrator.ServicePlan;
-import org.skep.orchestrator.Slot;
-import org.skep.orchestrator.SlotKey;
+import org.skep.orchestrator.plan.ServicePlan;
+import org.skep.orchestrator.plan.Slot;
+import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.restart.RestartSupervisor;
 
 /** Orchestrates replicated jobs, which run tasks until a number of them have completed, with limited concurrency. */

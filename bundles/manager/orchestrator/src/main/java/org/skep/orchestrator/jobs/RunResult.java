@@ -2,7 +2,7 @@ package org.skep.orchestrator.jobs;
 
 import java.time.Instant;
 import java.util.List;
-import org.skep.orchestrator.Slot;
+import org.skep.orchestrator.plan.Slot;
 import org.skep.protocol.JobRun;
 import org.skep.protocol.Times;
 

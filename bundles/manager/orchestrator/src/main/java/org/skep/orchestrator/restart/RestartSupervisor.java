@@ -2,9 +2,10 @@ package org.skep.orchestrator.restart;
 
 import java.time.Instant;
 import java.util.List;
-import org.skep.orchestrator.ServicePlan;
-import org.skep.orchestrator.Slot;
-import org.skep.orchestrator.TaskStates;
+import org.skep.orchestrator.plan.RestartRules;
+import org.skep.orchestrator.plan.ServicePlan;
+import org.skep.orchestrator.plan.Slot;
+import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;

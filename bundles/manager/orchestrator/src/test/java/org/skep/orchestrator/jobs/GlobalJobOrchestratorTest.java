@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.skep.orchestrator.OrchestratorFixture;
-import org.skep.orchestrator.TaskStates;
+import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.GlobalJob;
 import org.skep.protocol.NodeSpec.Availability;

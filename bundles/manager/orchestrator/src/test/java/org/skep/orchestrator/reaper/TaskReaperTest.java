@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.orchestrator.OrchestratorFixture;
-import org.skep.orchestrator.TaskStates;
+import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.RestartPolicy.RestartCondition;

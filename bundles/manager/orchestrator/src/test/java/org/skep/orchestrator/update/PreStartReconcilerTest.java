@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.orchestrator.OrchestratorFixture;
-import org.skep.orchestrator.TaskStates;
+import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.orchestrator.OrchestratorFixture;
 import org.skep.orchestrator.RandomClusterSimulation;
-import org.skep.orchestrator.TaskStates;
+import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.skep.scheduler.index.NodeInfo;
 
 /** Counts the nodes that each filter rejects, to explain why a task is pending. */
 public final class FilterRejections {

@@ -11,7 +11,6 @@ import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.placement.Platforms;
 import org.skep.protocol.placement.StockEngine;
 import org.skep.scheduler.filter.NodeRequirements.Plugin;
-import org.skep.scheduler.index.NodeInfo;
 
 /** The checks that a node must pass to take a task. They run in this order, and the first rejection is reported. */
 public enum NodeFilter {

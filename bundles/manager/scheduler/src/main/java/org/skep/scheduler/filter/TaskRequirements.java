@@ -2,14 +2,12 @@ package org.skep.scheduler.filter;
 
 import java.util.List;
 import java.util.Set;
+import org.skep.api.scheduling.PlacementStrategy;
 import org.skep.protocol.Placement;
 import org.skep.protocol.Resources;
 import org.skep.protocol.Task;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.placement.PublishedPorts.HostPort;
-import org.skep.scheduler.index.SpecKey;
-import org.skep.scheduler.strategy.SpreadLabel;
-import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.View;
 
 /**
@@ -39,6 +37,6 @@ public record TaskRequirements(
                 PublishedPorts.onHost(task.getEndpoint().getPortsList()),
                 placement.getMaxReplicas(),
                 SpreadLabel.fromPreferences(placement.getPreferencesList()),
-                StrategyRegistry.name(placement));
+                placement.getStrategy().isEmpty() ? PlacementStrategy.DEFAULT : placement.getStrategy());
     }
 }

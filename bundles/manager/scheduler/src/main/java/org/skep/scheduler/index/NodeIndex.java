@@ -12,6 +12,7 @@ import org.skep.api.scheduling.PlacementStrategy;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.scheduler.filter.NodeInfo;
 import org.skep.scheduler.filter.NodeRequirements;
 import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.strategy.StrategyAdapter;

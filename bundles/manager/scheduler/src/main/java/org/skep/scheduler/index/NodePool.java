@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.skep.scheduler.filter.NodeFilter;
+import org.skep.scheduler.filter.NodeInfo;
 import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.strategy.StrategyAdapter;
 

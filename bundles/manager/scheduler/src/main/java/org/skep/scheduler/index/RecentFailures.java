@@ -11,6 +11,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.scheduler.filter.SpecKey;
 import org.skep.store.View;
 
 /**

@@ -15,11 +15,11 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.InvalidConstraintException;
 import org.skep.protocol.placement.Rebalancer.Move;
 import org.skep.scheduler.filter.NodeFilter;
+import org.skep.scheduler.filter.NodeInfo;
 import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.index.NodeIndex;
-import org.skep.scheduler.index.NodeInfo;
 import org.skep.scheduler.index.RecentFailures;
-import org.skep.scheduler.strategy.VolumeAffinity;
+import org.skep.scheduler.selection.VolumeAffinity;
 import org.skep.store.View;
 
 /**

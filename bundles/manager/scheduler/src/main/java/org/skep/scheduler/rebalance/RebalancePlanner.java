@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.skep.api.scheduling.PlacementStrategy;
+import org.skep.scheduler.filter.NodeInfo;
+import org.skep.scheduler.filter.SpreadLabel;
 import org.skep.scheduler.filter.TaskRequirements;
-import org.skep.scheduler.index.NodeInfo;
-import org.skep.scheduler.strategy.SpreadLabel;
 import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyRegistry;
 

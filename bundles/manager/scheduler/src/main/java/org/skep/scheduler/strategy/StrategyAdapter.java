@@ -1,7 +1,7 @@
 package org.skep.scheduler.strategy;
 
 import org.skep.api.scheduling.PlacementStrategy;
-import org.skep.scheduler.index.NodeInfo;
+import org.skep.scheduler.filter.NodeInfo;
 
 /**
  * Wraps a placement strategy, which may come from a plug-in, and converts its failures to {@link StrategyException}.
@@ -31,7 +31,7 @@ public record StrategyAdapter(String name, PlacementStrategy strategy, boolean s
      * Returns the node's number of tasks of the service, which takes precedence over its rank. Always 0 if the strategy
      * does not spread.
      */
-    int serviceTaskCount(NodeInfo node, String serviceId) {
+    public int serviceTaskCount(NodeInfo node, String serviceId) {
         return spreads ? node.active(serviceId) : 0;
     }
 }

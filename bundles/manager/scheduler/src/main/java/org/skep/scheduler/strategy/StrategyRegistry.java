@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.skep.api.scheduling.PlacementStrategy;
-import org.skep.protocol.Placement;
 
 /**
  * The placement strategies by name. The built-in strategies are always present and cannot be overridden. Thread-safe.
@@ -19,10 +18,6 @@ public final class StrategyRegistry {
     public StrategyRegistry() {
         add(PlacementStrategy.DEFAULT, new SpreadStrategy());
         add(BinpackStrategy.NAME, new BinpackStrategy());
-    }
-
-    public static String name(Placement placement) {
-        return placement.getStrategy().isEmpty() ? PlacementStrategy.DEFAULT : placement.getStrategy();
     }
 
     public synchronized void add(String name, PlacementStrategy strategy) {

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.skep.api.SkepException;
 import org.skep.api.node.EngineAddress;
-import org.skep.docker.api.EngineResponse;
+import org.skep.docker.api.http.EngineResponse;
 import org.skep.http.Connection;
 import org.skep.http.SocketConnection;
 import org.skep.http.client.AnswerHead;

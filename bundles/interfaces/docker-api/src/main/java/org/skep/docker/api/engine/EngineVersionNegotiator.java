@@ -9,8 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
-import org.skep.docker.api.EngineResponse;
 import org.skep.docker.api.http.ApiVersion;
+import org.skep.docker.api.http.EngineResponse;
 
 /**
  * Determines the API versions that the engine supports. Queries the engine on first use, and again when the engine's

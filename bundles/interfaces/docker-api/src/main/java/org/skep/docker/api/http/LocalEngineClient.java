@@ -8,8 +8,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.RuntimeDriver;
-import org.skep.docker.api.EngineAccess;
-import org.skep.docker.api.EngineResponse;
 import org.skep.docker.json.JsonReader;
 import org.skep.docker.json.JsonValue;
 

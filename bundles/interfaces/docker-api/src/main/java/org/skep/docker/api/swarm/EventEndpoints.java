@@ -14,10 +14,10 @@ import java.util.function.UnaryOperator;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
 import org.skep.control.access.Permission;
-import org.skep.docker.api.EngineResponse;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.DisconnectWatcher;
+import org.skep.docker.api.http.EngineResponse;
 import org.skep.docker.api.http.LocalEngineClient;
 import org.skep.docker.api.http.Timestamps;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.command.Role;
-import org.skep.docker.api.EngineResponse;
+import org.skep.docker.api.http.EngineResponse;
 
 /** Tests the proxy between a client and a fake engine, over real sockets. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.skep.docker.api.EngineAccess;
-import org.skep.docker.api.EngineResponse;
 import org.skep.docker.api.http.DisconnectWatcher;
+import org.skep.docker.api.http.EngineAccess;
+import org.skep.docker.api.http.EngineResponse;
 import org.skep.docker.api.http.LocalEngineClient;
 import org.skep.docker.api.testing.PartialStub;
 

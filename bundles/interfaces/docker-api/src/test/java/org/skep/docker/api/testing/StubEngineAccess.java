@@ -3,8 +3,8 @@ package org.skep.docker.api.testing;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import org.skep.docker.api.EngineAccess;
-import org.skep.docker.api.EngineResponse;
+import org.skep.docker.api.http.EngineAccess;
+import org.skep.docker.api.http.EngineResponse;
 import org.skep.http.Exchange;
 
 /** An engine that serves a fixed set of objects. */

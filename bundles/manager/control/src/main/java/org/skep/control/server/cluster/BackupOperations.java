@@ -44,10 +44,10 @@ import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackChange;
-import org.skep.store.Inventory;
 import org.skep.store.Revisions;
 import org.skep.store.Transaction;
 import org.skep.store.View;
+import org.skep.store.backup.Inventory;
 
 /** Exports the cluster state for backups and restores objects from a backup. */
 @Component(service = BackupOperations.class)

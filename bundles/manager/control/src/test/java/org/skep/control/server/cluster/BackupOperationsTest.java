@@ -25,8 +25,8 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.RestoreObjectsRequest;
 import org.skep.protocol.stack.StackChange;
-import org.skep.store.Inventory;
 import org.skep.store.Kind;
+import org.skep.store.backup.Inventory;
 
 /** Tests the restore of a service with its network and its secret. */
 class BackupOperationsTest {

@@ -7,7 +7,6 @@ import java.util.Optional;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.TaskMount;
-import org.skep.runtime.docker.SocketRelay;
 
 /**
  * Replaces a bind mount of the engine's socket with Skep's Docker API socket. Swarm management tools mount the engine's

@@ -1,0 +1,34 @@
+package org.skep.store.backup;
+
+import java.util.stream.Stream;
+import org.skep.protocol.store.ObjectChange;
+import org.skep.store.View;
+import org.skep.store.internal.StoreState;
+import org.skep.store.internal.TaskInterner;
+
+/**
+ * State export and import: converts a view to one create change per object, and back. Used for copies outside the Raft
+ * log, such as backups.
+ */
+public final class Inventory {
+
+    private Inventory() {}
+
+    /** @param view a view from a {@code Store} */
+    public static Stream<ObjectChange> of(View view) {
+        return ((StoreState) view).createChanges();
+    }
+
+    /**
+     * Returns an equal change that uses less memory: if the change holds a task, the task shares its spec and other
+     * common parts with other tasks.
+     */
+    public static ObjectChange compact(ObjectChange createChange) {
+        return TaskInterner.intern(createChange);
+    }
+
+    /** @throws IllegalArgumentException if an object has a kind that this version does not support */
+    public static View view(Iterable<ObjectChange> createChanges) {
+        return StoreState.of(createChanges);
+    }
+}

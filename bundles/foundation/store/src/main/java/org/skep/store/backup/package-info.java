@@ -1,0 +1,7 @@
+/** Exports and imports the whole state. */
+@Version("0.1.0")
+@Export(attribute = "x-internal:=true")
+package org.skep.store.backup;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

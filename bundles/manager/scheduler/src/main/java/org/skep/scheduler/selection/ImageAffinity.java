@@ -1,0 +1,43 @@
+package org.skep.scheduler.selection;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.skep.protocol.ImageName;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.scheduler.filter.NodeInfo;
+import org.skep.scheduler.index.NodeIndex;
+import org.skep.store.View;
+
+/** Finds the nodes that have an image that cannot be pulled. */
+public record ImageAffinity(View view, NodeIndex index) {
+
+    /**
+     * Returns the nodes that are not known to have the task's image. A node has the image if the node reports the
+     * image, or has started a task of the same service with the image. Returns no nodes if no node has it.
+     *
+     * @param failedNodeIds the nodes that recently failed to pull the image
+     */
+    public List<NodeInfo> nodesWithoutImage(Task task, Set<String> failedNodeIds) {
+        String image = shortName(task);
+        Set<String> startedOn = view.tasks().ofService(task.getServiceId()).stream()
+                .filter(other ->
+                        other.getStatus().hasRunningSince() || other.getStatus().getState() == TaskState.RUNNING)
+                .filter(other -> shortName(other).equals(image))
+                .map(Task::getNodeId)
+                .filter(nodeId -> !failedNodeIds.contains(nodeId))
+                .collect(Collectors.toSet());
+        List<NodeInfo> without = index.all().stream()
+                .filter(node -> !startedOn.contains(node.nodeId())
+                        && !node.node().getDescription().getLocalImagesList().contains(image))
+                .toList();
+        return without.size() == index.all().size() ? List.of() : without;
+    }
+
+    /** Returns the image as an engine lists it. */
+    private static String shortName(Task task) {
+        return ImageName.tagged(task.getSpec().getContainer().getImage())
+                .replaceFirst("^((index\\.)?docker\\.io/)?(library/)?", "");
+    }
+}

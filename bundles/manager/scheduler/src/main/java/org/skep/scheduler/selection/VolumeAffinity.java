@@ -1,0 +1,94 @@
+package org.skep.scheduler.selection;
+
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.skep.protocol.Driver;
+import org.skep.protocol.Mount;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.Times;
+import org.skep.scheduler.filter.NodeFilter;
+import org.skep.scheduler.filter.NodeInfo;
+import org.skep.scheduler.filter.NodeRequirements;
+import org.skep.scheduler.filter.TaskRequirements;
+import org.skep.scheduler.index.NodeIndex;
+import org.skep.scheduler.index.RecentFailures;
+import org.skep.store.View;
+
+/** Schedules a replacement task on the node that holds the data of its local volumes. */
+public record VolumeAffinity(View view, NodeIndex index, RecentFailures failures) {
+
+    /**
+     * The values of the local driver's {@code type} option for volumes whose data is on the node. The option may be
+     * absent.
+     */
+    private static final Set<String> LOCAL_VOLUME_TYPES = Set.of("", "none");
+
+    /** Returns whether the task mounts a named volume whose data stays on the node. */
+    public boolean hasLocalData(Task task) {
+        return !task.getServiceId().isEmpty()
+                && task.getSpec().getContainer().getMountsList().stream().anyMatch(mount -> isLocalVolume(mount, view));
+    }
+
+    public static boolean isLocalVolume(Mount mount, View view) {
+        return mount.getType() == Mount.Type.VOLUME
+                && !mount.getSource().isEmpty()
+                && NodeRequirements.volumeDriver(mount, view).equals(NodeRequirements.LOCAL_VOLUME_DRIVER)
+                && !isRemote(mount, view);
+    }
+
+    /** Returns whether the volume uses the local driver to mount remote storage, such as NFS. */
+    private static boolean isRemote(Mount mount, View view) {
+        Driver driver = view.volumes()
+                .named(mount.getSource())
+                .map(volume -> volume.getSpec().getDriver())
+                .orElse(mount.getVolumeOptions().getDriverConfig());
+        return !LOCAL_VOLUME_TYPES.contains(driver.getOptionsOrDefault("type", ""));
+    }
+
+    /**
+     * Returns the node of the slot's previous task, if that node can take the task. The node is preferred even if tasks
+     * keep failing there, because every other node lacks the data. The exception is a faulty node on which none of the
+     * slot's tasks ever started, because no data was written there.
+     */
+    public Optional<NodeInfo> findPreviousNode(Task task, TaskRequirements requirements) {
+        return findPreviousTask(task)
+                .filter(previous -> !failures.faultyNodes(requirements.key()).containsKey(previous.getNodeId())
+                        || otherSlotTasks(task).anyMatch(other -> hasStarted(other, previous.getNodeId())))
+                .flatMap(previous ->
+                        index.get(previous.getNodeId()).filter(node -> canTake(node, requirements, previous)));
+    }
+
+    /** Returns the newest other task of the slot that was assigned to a node. */
+    public Optional<Task> findPreviousTask(Task task) {
+        return otherSlotTasks(task)
+                .max(Comparator.comparing(other -> Times.instant(other.getMeta().getCreatedAt())));
+    }
+
+    private Stream<Task> otherSlotTasks(Task task) {
+        return view.tasks().inSlot(task.getServiceId(), task.getSlot()).stream()
+                .filter(other -> !other.getId().equals(task.getId())
+                        && !other.getNodeId().isEmpty());
+    }
+
+    private static boolean hasStarted(Task task, String nodeId) {
+        TaskState state = task.getStatus().getState();
+        return task.getNodeId().equals(nodeId)
+                && state.getNumber() >= TaskState.STARTING_VALUE
+                && state != TaskState.REJECTED;
+    }
+
+    /**
+     * Returns whether the node can take the task. Resources that the previous task still holds count as free, because
+     * they are released before the new task starts.
+     */
+    private static boolean canTake(NodeInfo node, TaskRequirements requirements, Task previous) {
+        return NodeFilter.findRejecting(node, requirements).isEmpty()
+                || !NodeInfo.active(previous)
+                        && NodeInfo.holdsResources(previous)
+                        && requirements.reservations().getGenericCount() == 0
+                        && node.fitsWithout(previous, requirements);
+    }
+}

@@ -1,0 +1,67 @@
+package org.skep.ingress;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.osgi.service.component.annotations.Component;
+import org.skep.api.swarm.Controller;
+import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmView;
+import org.skep.api.swarm.Topic;
+import org.skep.ingress.acme.AcmeAccount;
+import org.skep.ingress.route.ProxySettings;
+import org.skep.ingress.route.RouteTable;
+import org.skep.ingress.route.Site;
+
+/** Publishes the routes and the proxy's settings to the nodes. */
+@Component(service = Controller.class)
+public final class RouteController implements Controller {
+
+    /** Keeps a transaction within its size limit, even if every site has the largest size. */
+    private static final int MAX_ROUTES_PER_TRANSACTION = 2_000;
+
+    @Override
+    public String name() {
+        return "routes";
+    }
+
+    @Override
+    public Set<Topic> topics() {
+        return Set.of(Topic.SERVICES, Topic.NODES, Topic.RESOURCES);
+    }
+
+    @Override
+    public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
+        SwarmView view = swarm.localView();
+        List<Site> sites = RouteTable.of(view).sites();
+        Map<String, Site> obsolete = new HashMap<>();
+        Site.stored(view).forEach(site -> obsolete.put(site.host(), site));
+        List<Site> changed = new ArrayList<>();
+        int routes = 0;
+        for (Site site : sites) {
+            // The change causes another call, which writes the remaining sites.
+            if (!site.equals(obsolete.remove(site.host())) && routes < MAX_ROUTES_PER_TRANSACTION) {
+                changed.add(site);
+                routes += site.bindings().size();
+            }
+        }
+        Optional<ProxySettings> settings = sites.isEmpty()
+                ? Optional.empty()
+                : Optional.of(ProxySettings.desired(
+                        view, AcmeAccount.of(view).map(AcmeAccount::thumbprint).orElse("")));
+        if (!changed.isEmpty() || !obsolete.isEmpty() || !settings.equals(ProxySettings.of(view))) {
+            swarm.update(tx -> {
+                obsolete.keySet().forEach(host -> tx.delete(Site.TYPE, host));
+                changed.forEach(site -> tx.put(Site.TYPE, site.host(), site));
+                settings.ifPresentOrElse(
+                        value -> tx.put(ProxySettings.TYPE, ProxySettings.NAME, value),
+                        () -> tx.delete(ProxySettings.TYPE, ProxySettings.NAME));
+            });
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,69 @@
+package org.skep.ingress.status;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.skep.api.swarm.SwarmView;
+import org.skep.api.swarm.TaskInfo;
+import org.skep.ingress.certificate.CertificateInfo;
+import org.skep.ingress.route.Route;
+import org.skep.ingress.route.RouteTable;
+import org.skep.ingress.route.Site;
+import org.skep.ingress.route.TargetProbe;
+
+/** A route as users see it. */
+public record RouteStatus(String address, String service, String target, String tls, String status) {
+
+    /** Returns the served routes, sorted by host name and path, followed by the ignored routes. */
+    public static List<RouteStatus> all(SwarmView view, TargetProbe probe) {
+        RouteTable table = RouteTable.of(view);
+        Set<Site.Binding> closed = probe.findClosed(
+                table.sites().stream().flatMap(site -> site.bindings().stream()).toList());
+        List<RouteStatus> routes = new ArrayList<>();
+        for (Site site : table.sites()) {
+            Optional<String> certificateProblem = certificateProblem(site, view);
+            for (Site.Binding binding : site.bindings()) {
+                String status = certificateProblem.orElse("Ready");
+                if (isMissingTasks(binding, view)) {
+                    status = "No running task";
+                } else if (closed.contains(binding)) {
+                    status = "No task accepts connections on port "
+                            + binding.route().port();
+                }
+                String tls = site.tls().toString();
+                routes.add(new RouteStatus(
+                        binding.route().address(), binding.serviceName(), target(binding), tls, status));
+            }
+        }
+        for (RouteTable.Ignored route : table.ignored()) {
+            routes.add(new RouteStatus(route.text(), route.serviceName(), "", "", "Ignored: " + route.reason()));
+        }
+        return routes;
+    }
+
+    private static Optional<String> certificateProblem(Site site, SwarmView view) {
+        if (!site.tls().enabled()) {
+            return Optional.empty();
+        }
+        CertificateInfo info = CertificateInfo.of(site, view);
+        if (!info.error().isEmpty()) {
+            return Optional.of("Certificate error: " + info.error());
+        }
+        return info.certificate().isEmpty() ? Optional.of("Waiting for a certificate") : Optional.empty();
+    }
+
+    private static boolean isMissingTasks(Site.Binding binding, SwarmView view) {
+        return binding.route().port() != 0
+                && view.tasks(binding.serviceId()).stream()
+                        .noneMatch(task -> task.state() == TaskInfo.State.RUNNING && !task.stopping());
+    }
+
+    private static String target(Site.Binding binding) {
+        Route route = binding.route();
+        if (binding.dashboard()) {
+            return "dashboard";
+        }
+        return route.redirect().isEmpty() ? route.port() + (route.h2c() ? "/h2c" : "") : route.redirect();
+    }
+}

@@ -1,0 +1,56 @@
+package org.skep.overlay.config;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.skep.overlay.firewall.NftablesTable.Chain;
+import org.skep.overlay.routing.PolicyRouting;
+
+/**
+ * The nftables rules that mark packets for {@link PolicyRouting} to route to overlay networks. The destination address
+ * alone cannot decide the route, because a machine outside the swarm may have the same address as a task.
+ */
+public final class RoutingMarks {
+
+    /** In a packet's mark: use the overlay routing table. In a connection's mark: the connection came from an overlay network. */
+    public static final String MARK = "0x1000000";
+
+    private static final String SET_MARK = " meta mark set meta mark | " + MARK;
+
+    private RoutingMarks() {}
+
+    /**
+     * Returns the marking chains by name.
+     *
+     * @param family {@code ip} or {@code ip6}
+     * @param subnets the subnets of this host's overlay networks; not empty
+     * @param incoming additional nftables matches for received packets to mark
+     * @param outgoing additional nftables matches for locally generated packets to mark
+     */
+    public static Map<String, Chain> chains(
+            String family, Collection<String> subnets, List<String> incoming, List<String> outgoing) {
+        String toOverlay = family + " daddr { " + String.join(", ", subnets) + " } ";
+        List<String> common = List.of(
+                toOverlay + "ct direction reply ct mark & " + MARK + " != 0" + SET_MARK,
+                "ct direction reply accept",
+                toOverlay + "ct status dnat" + SET_MARK);
+        List<String> preroutingRules = new ArrayList<>(common);
+        preroutingRules.add("iifname @bridges ct mark set ct mark | " + MARK);
+        incoming.forEach(match -> preroutingRules.add(match + SET_MARK));
+        List<String> outputRules = new ArrayList<>(common);
+        outgoing.forEach(match -> outputRules.add(match + SET_MARK));
+        return Map.of(
+                // Mark packets after all destination NAT, including the engine's.
+                "mark_in",
+                new Chain("type filter hook prerouting priority -90;", preroutingRules),
+                "mark_out",
+                new Chain("type route hook output priority -90;", outputRules),
+                // Clear the mark before encapsulation. The outer VXLAN packet would inherit the mark, and would be
+                // misrouted if the destination host's address is in an overlay subnet.
+                "unmark",
+                new Chain(
+                        "type filter hook postrouting priority 110;",
+                        List.of("meta mark & " + MARK + " != 0 meta mark set meta mark ^ " + MARK)));
+    }
+}
