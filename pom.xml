@@ -336,6 +336,13 @@
       </dependency>
       <dependency>
         <groupId>org.skep</groupId>
+        <artifactId>org.skep.shell.commands</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
         <artifactId>org.skep.store</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>

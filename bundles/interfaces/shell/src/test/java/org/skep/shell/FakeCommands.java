@@ -33,6 +33,7 @@ public final class FakeCommands implements CommandProvider {
 
     private final List<CommandEntry> entries = new CopyOnWriteArrayList<>();
     private final Map<Class<?>, List<String>> candidates = new ConcurrentHashMap<>();
+    public final List<CommandEntry> stopped = new CopyOnWriteArrayList<>();
     public final List<String> calls = new CopyOnWriteArrayList<>();
 
     public FakeCommands() {
@@ -63,6 +64,11 @@ public final class FakeCommands implements CommandProvider {
     @Override
     public List<CommandEntry> entries() {
         return List.copyOf(entries);
+    }
+
+    @Override
+    public List<CommandEntry> stoppedEntries() {
+        return stopped;
     }
 
     @Override

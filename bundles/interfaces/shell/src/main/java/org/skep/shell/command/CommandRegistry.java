@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.ComponentConstants;
 import org.osgi.service.component.ComponentServiceObjects;
+import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
@@ -29,9 +31,17 @@ public final class CommandRegistry implements CommandProvider {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommandRegistry.class);
 
+    static final String NAME_PROPERTY = "skep.command.name";
+
+    private final BundleContext context;
     private final Map<ServiceReference<ShellCommand>, PooledCommand> commands = new ConcurrentSkipListMap<>();
     private final Map<String, ComponentServiceObjects<Candidates>> candidates = new ConcurrentHashMap<>();
     private volatile List<CommandEntry> entries = List.of();
+
+    @Activate
+    public CommandRegistry(BundleContext context) {
+        this.context = context;
+    }
 
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
@@ -40,7 +50,7 @@ public final class CommandRegistry implements CommandProvider {
             unbind = "removeCommand")
     void addCommand(ComponentServiceObjects<ShellCommand> objects) {
         ServiceReference<ShellCommand> reference = objects.getServiceReference();
-        List<String> names = toStringList(reference.getProperty("skep.command.name"));
+        List<String> names = toStringList(reference.getProperty(NAME_PROPERTY));
         Role role = role(reference);
         if (names.isEmpty()) {
             LOG.warn("{} has no @{} and cannot be called", describe(reference), CommandName.class.getSimpleName());
@@ -89,6 +99,11 @@ public final class CommandRegistry implements CommandProvider {
     @Override
     public List<CommandEntry> entries() {
         return entries;
+    }
+
+    @Override
+    public List<? extends CommandEntry> stoppedEntries() {
+        return StoppedComponent.all(context);
     }
 
     @Override

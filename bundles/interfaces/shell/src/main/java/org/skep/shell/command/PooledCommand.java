@@ -65,7 +65,7 @@ final class PooledCommand implements CommandEntry, AutoCloseable {
         return new Lease(leased, () -> returnToPool(leased));
     }
 
-    /** Releases idle instances when the service is unregistered. Running invocations are not interrupted. */
+    /** Releases idle instances when the service is unregistered. Running invocations continue; see {@link BundleCall}. */
     @Override
     public void close() {
         closed = true;
@@ -102,12 +102,16 @@ final class PooledCommand implements CommandEntry, AutoCloseable {
             LOG.debug("{} was unregistered", name(), e);
         }
         if (command == null) {
-            throw SkepException.state(
-                    "COMMAND_UNAVAILABLE",
-                    "the command '" + name() + "' is not available at the moment",
-                    "its bundle is being updated or has a missing dependency: see 'bundle diag'");
+            throw unavailable(name());
         }
         return command;
+    }
+
+    static SkepException unavailable(String name) {
+        return SkepException.state(
+                "COMMAND_UNAVAILABLE",
+                "the command '" + name + "' is not available at the moment",
+                "its bundle is being updated or has a missing dependency: see 'bundle diag'");
     }
 
     private void release(Object command) {

@@ -23,6 +23,7 @@ import org.skep.shell.audit.AuditEvent;
 import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.builtin.Builtin;
 import org.skep.shell.builtin.Builtins;
+import org.skep.shell.command.BundleCall;
 import org.skep.shell.command.CommandEntry;
 import org.skep.shell.command.CommandIndex;
 import org.skep.shell.command.CommandModel;
@@ -251,7 +252,7 @@ public final class Shell {
 
     private int execute(Object command, ShellSession session) throws InterruptedException {
         if (command instanceof ShellCommand shellCommand) {
-            return renderer.render(shellCommand.run(session), session);
+            return BundleCall.run(shellCommand, running -> renderer.render(running.run(session), session));
         }
         return ((Builtin) command).run(session, this);
     }
@@ -261,7 +262,7 @@ public final class Shell {
         if (words.equals(List.of("--version")) || words.equals(List.of("-v"))) {
             words = VERSION_COMMAND;
         }
-        Optional<CommandIndex.Match> match = index.match(words);
+        Optional<CommandIndex.Match> match = match(index, words);
         if (match.isEmpty()) {
             return prepareGroupHelp(words, index, session);
         }
@@ -282,6 +283,10 @@ public final class Shell {
             lease.close();
             throw e;
         }
+    }
+
+    private Optional<CommandIndex.Match> match(CommandIndex index, List<String> words) {
+        return index.match(words).or(() -> new CommandIndex(commands.stoppedEntries()).match(words));
     }
 
     private static PreparedStage prepareGroupHelp(List<String> words, CommandIndex index, ShellSession session) {
@@ -310,7 +315,7 @@ public final class Shell {
         if (words.isEmpty()) {
             return overview(index, session);
         }
-        Optional<CommandIndex.Match> match = index.match(words);
+        Optional<CommandIndex.Match> match = match(index, words);
         if (match.isPresent() && match.get().wordCount() == words.size()) {
             requireRole(match.get().entry(), session);
             return withModel(match.get().entry(), model -> model.usage(session.width()));
