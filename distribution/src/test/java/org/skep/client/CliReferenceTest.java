@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Generates the CLI reference from the commands' help texts, and checks that {@code docs/cli.md} is up to date. */
+/** Generates the CLI reference from the commands' help texts, and checks that the manual's page is up to date. */
 class CliReferenceTest {
 
-    private static final Path PAGE = Path.of("../docs/cli.md");
+    private static final Path PAGE = Path.of("../docs/reference/cli.md");
     private static final Path GENERATED = Path.of("target/cli.md");
     private static final int WIDTH = 100;
 
@@ -36,7 +36,7 @@ class CliReferenceTest {
         Files.writeString(GENERATED, page);
 
         assertThat(PAGE)
-                .as("docs/cli.md: copy it from distribution/%s", GENERATED)
+                .as("docs/reference/cli.md: copy it from distribution/%s", GENERATED)
                 .hasSameTextualContentAs(GENERATED);
     }
 

@@ -53,7 +53,7 @@ class CreatedNodeIT {
             dpkg -L skep | grep -qx /usr/share/doc/skep/changelog.gz
             test ! -L /usr/share/doc/skep/copyright
             dpkg -L skep | grep -qx /usr/share/doc/skep/manual
-            test -s /opt/skep/share/doc/docs/cli.md
+            test -s /opt/skep/share/doc/docs/reference/cli.md
             """;
 
     @RegisterExtension

@@ -21,8 +21,8 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /**
- * Runs the commands of {@code docs/deploy-an-app.md} on two hosts. The section "Use your own domain" is left out,
- * because its commands contact a public CA.
+ * Runs the commands of {@code docs/guides/deploy-an-app.md} on two hosts. The section "Use your own domain" is left
+ * out, because its commands contact a public CA.
  */
 class DeployGuideIT {
 
@@ -97,7 +97,7 @@ class DeployGuideIT {
     }
 
     private static String commandsOf(String heading) throws IOException {
-        String guide = Files.readString(Distribution.sources().resolve("docs/deploy-an-app.md"));
+        String guide = Files.readString(Distribution.sources().resolve("docs/guides/deploy-an-app.md"));
         int start = guide.indexOf("\n## " + heading + "\n");
         assertThat(start).as("the position of the section " + heading).isPositive();
         Matcher block = COMMANDS.matcher(guide.substring(start, guide.indexOf("\n## ", start + 1)));

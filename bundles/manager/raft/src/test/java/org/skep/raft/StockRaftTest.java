@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * Shows why Skep has its own Raft core: the {@code RAFT} protocol of jgroups-raft can lose an acknowledged write.
  *
  * <p>If this test fails after an update of jgroups-raft, the library has fixed this fault. Then reconsider the decision
- * in {@code docs/decisions.md}.
+ * in {@code docs/internals/decisions.md}.
  */
 class StockRaftTest {
 

@@ -41,7 +41,7 @@ final class ContainerKeys {
             commandKey(
                     "command",
                     (service, words) -> service.container().addAllArgs(words),
-                    "Arguments. A string is [split into words](#commands), but no shell runs it."),
+                    "Arguments. A string is [split into words](compose.md#commands), but no shell runs it."),
             commandKey(
                     "entrypoint",
                     (service, words) -> service.container().addAllCommand(words.isEmpty() ? NO_ENTRYPOINT : words),

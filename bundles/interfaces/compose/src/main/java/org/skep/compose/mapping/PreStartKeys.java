@@ -83,7 +83,7 @@ final class PreStartKeys {
             "pre_start",
             STEPS,
             PreStartKeys::addSteps,
-            "[Steps](updates.md#pre-start-steps), such as a database migration, that run in order before the tasks of each new revision start.");
+            "[Steps](../guides/updates.md#pre-start-steps), such as a database migration, that run in order before the tasks of each new revision start.");
 
     private PreStartKeys() {}
 

@@ -24,7 +24,7 @@ final class ServiceOptionKeys {
             "x-skep",
             DeepMergeRule.INSTANCE,
             ServiceOptionKeys::read,
-            "Options of plug-ins. See [Plug-in options](#plug-in-options).");
+            "Options of plug-ins. See [Plug-in options](compose.md#plug-in-options).");
 
     private final ComposeServiceDraft service;
     /** The options by their dotted paths under {@code x-skep}. */

@@ -66,7 +66,7 @@ final class VolumeExtensionKeys {
                     "relocate",
                     ScalarParser.oneOf(RelocatePolicy.class, Set.of(RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED)),
                     (volume, policy) -> volume.setRelocate(policy),
-                    "`copy`, `wait` or `empty`. See [Volumes](volumes.md)."),
+                    "`copy`, `wait` or `empty`. See [Volumes](../guides/volumes.md)."),
             SchemaKey.withPath("backup", BACKUP, VolumeExtensionKeys::setBackup, ""));
 
     private VolumeExtensionKeys() {}

@@ -18,11 +18,17 @@ import org.skep.compose.schema.SchemaKey;
 /** Checks that the key reference in the manual matches the key descriptions in the code. */
 class KeyReferenceTest {
 
-    private static final Path PAGE = Path.of("../../../docs/compose.md");
+    private static final Path PAGE = Path.of("../../../docs/reference/compose-keys.md");
     private static final Path GENERATED = Path.of("target/compose-keys.md");
-    private static final String FIRST_HEADING = "## Top-level keys\n";
 
-    private final StringBuilder tables = new StringBuilder();
+    private static final String INTRODUCTION = """
+            # Compose keys
+
+            This page is generated from the code. Skep ignores a key that is marked **No effect**, with a warning. A key
+            that is marked **Rejected** causes an error. See also the [syntax of Compose files](compose.md).
+            """;
+
+    private final StringBuilder page = new StringBuilder(INTRODUCTION);
     /** A nested table that several keys share is documented only under the first of them. */
     private final Set<List<String>> documentedTables = new HashSet<>();
 
@@ -35,36 +41,32 @@ class KeyReferenceTest {
                         key.name().equals("services") ? "Service keys" : "Keys of top-level `" + key.name() + "`",
                         keys,
                         true)));
-        Files.writeString(GENERATED, tables);
+        Files.writeString(GENERATED, page);
 
-        String page = Files.readString(PAGE);
-        assertThat(page.substring(page.indexOf(FIRST_HEADING)))
-                .as("the end of docs/compose.md: copy it from bundles/interfaces/compose/%s", GENERATED)
-                .isEqualTo(tables.toString());
+        assertThat(Files.readString(PAGE))
+                .as("docs/reference/compose-keys.md: copy it from bundles/interfaces/compose/%s", GENERATED)
+                .isEqualTo(page.toString());
     }
 
     private void appendTable(String heading, KeyTable<?> keys, boolean includeNested) {
         Map<String, String> descriptions = new LinkedHashMap<>();
         collect("", keys, includeNested, descriptions);
         Map<String, List<String>> unsupportedKeys = new LinkedHashMap<>();
-        tables.append(tables.isEmpty() ? "" : "\n")
-                .append("## ")
-                .append(heading)
-                .append("\n\n| Key | Description |\n| --- | --- |\n");
+        page.append("\n## ").append(heading).append("\n\n| Key | Description |\n| --- | --- |\n");
         descriptions.forEach((name, description) -> {
             if (description.startsWith("**")) {
                 unsupportedKeys
                         .computeIfAbsent(description, unused -> new ArrayList<>())
                         .add("`" + name + "`");
             } else {
-                tables.append("| `")
+                page.append("| `")
                         .append(name)
                         .append("` | ")
                         .append(description)
                         .append(" |\n");
             }
         });
-        unsupportedKeys.forEach((description, names) -> tables.append("| ")
+        unsupportedKeys.forEach((description, names) -> page.append("| ")
                 .append(String.join(", ", names))
                 .append(" | ")
                 .append(description)
