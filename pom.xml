@@ -48,6 +48,10 @@
     <module>bundles/features/jobs</module>
     <module>bundles/features/alerts</module>
     <module>shell-commands</module>
+    <module>bundles/features/builds</module>
+    <module>bundles/features/compose-projects</module>
+    <module>bundles/features/migration</module>
+    <module>bundles/features/provisioning</module>
     <module>plugins-network</module>
     <module>plugins-network/ingress</module>
     <module>plugins-network/names</module>
@@ -295,6 +299,26 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.shell.commands</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.builds</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.compose.projects</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.migration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.provisioning</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

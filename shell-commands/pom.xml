@@ -26,10 +26,6 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
       <artifactId>org.skep.protocol</artifactId>
     </dependency>
     <dependency>
@@ -73,7 +69,6 @@
               <archive combine.self="override"/>
               <includes>
                 <include>org/skep/shell/commands/testing/**</include>
-                <include>org/skep/shell/render/**</include>
               </includes>
             </configuration>
           </execution>

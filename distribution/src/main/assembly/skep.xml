@@ -156,6 +156,10 @@
         <include>org.skep:org.skep.jobs</include>
         <include>org.skep:org.skep.alerts</include>
         <include>org.skep:org.skep.ingress</include>
+        <include>org.skep:org.skep.builds</include>
+        <include>org.skep:org.skep.compose.projects</include>
+        <include>org.skep:org.skep.migration</include>
+        <include>org.skep:org.skep.provisioning</include>
       </includes>
     </dependencySet>
     <!-- Last, because the shell accepts commands as soon as it starts -->

@@ -48,6 +48,10 @@ class ArchitectureIT {
             Map.entry("org.skep.proxy", Set.of("api")),
             Map.entry("org.skep.plugins", Set.of("api")),
             Map.entry("org.skep.jobs", Set.of("api")),
+            Map.entry("org.skep.builds", Set.of("protocol", "api", "compose", "control", "images", "shell")),
+            Map.entry("org.skep.compose.projects", Set.of("protocol", "api", "compose", "control", "shell", "template")),
+            Map.entry("org.skep.migration", Set.of("protocol", "api", "control", "docker.json", "http", "shell", "template")),
+            Map.entry("org.skep.provisioning", Set.of("protocol", "api", "control", "shell")),
             Map.entry("org.skep.alerts", Set.of("api")),
             Map.entry("org.skep.ingress", Set.of("api")),
             Map.entry("org.skep.shell", Set.of("protocol", "api", "control.access", "template", "http")),
@@ -68,9 +72,7 @@ class ArchitectureIT {
                             "docker.json",
                             "shell",
                             "plugins",
-                            "images",
-                            "template",
-                            "http")));
+                            "images", "template")));
 
     static Stream<Path> skepBundles() {
         return Stream.concat(

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -23,7 +24,8 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.FormatOption;
 import org.skep.shell.commands.KeyValueLayout;
-import org.skep.shell.commands.migration.SwarmModeNotice;
+import org.skep.shell.commands.feature.EngineWarning;
+import org.skep.shell.feature.Features;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -40,6 +42,7 @@ public final class SystemInfo implements ShellCommand {
     private final Control control;
     private final Swarm swarm;
     private final NodeConfig config;
+    private final Features features;
     private final List<HostNetworking> networking;
 
     @Activate
@@ -47,10 +50,12 @@ public final class SystemInfo implements ShellCommand {
             @Reference Control control,
             @Reference Swarm swarm,
             @Reference NodeConfig config,
+            @Reference Features features,
             @Reference(policyOption = ReferencePolicyOption.GREEDY) List<HostNetworking> networking) {
         this.control = control;
         this.swarm = swarm;
         this.config = config;
+        this.features = features;
         this.networking = networking;
     }
 
@@ -79,12 +84,13 @@ public final class SystemInfo implements ShellCommand {
                 .outcome();
     }
 
-    /** Returns warnings about missing host networking features, and about Docker swarm mode. */
+    /** Returns warnings about missing host networking features, and about the engine. */
     private List<String> warnings(Swarm.Status status) throws InterruptedException {
         List<String> warnings = new ArrayList<>();
         networking.forEach(host -> warnings.addAll(host.warnings()));
-        if (status.runtime().equals("docker")) {
-            SwarmModeNotice.of(config).ifPresent(warnings::add);
+        Optional<EngineWarning> engine = features.find(EngineWarning.class);
+        if (status.runtime().equals("docker") && engine.isPresent()) {
+            engine.get().check().ifPresent(warnings::add);
         }
         return warnings;
     }

@@ -9,14 +9,14 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
-import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.completion.NodeNames;
-import org.skep.shell.commands.provision.HostUninstaller;
-import org.skep.shell.commands.provision.SshOptions;
+import org.skep.shell.commands.feature.NodeUninstaller;
+import org.skep.shell.commands.feature.SshOptions;
+import org.skep.shell.feature.Features;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,24 +51,24 @@ public final class NodeRm implements ShellCommand {
     private SshOptions ssh = new SshOptions();
 
     private final Control control;
-    private final NodeConfig config;
+    private final Features features;
 
     @Activate
-    public NodeRm(@Reference Control control, @Reference NodeConfig config) {
+    public NodeRm(@Reference Control control, @Reference Features features) {
         this.control = control;
-        this.config = config;
+        this.features = features;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        if (wipe
-                && !force
-                && !new Confirmation(session)
-                        .confirm("This deletes the data of local volumes on " + String.join(", ", nodes) + ".")) {
-            return Outcome.done();
-        }
         if (wipe) {
-            return new HostUninstaller(control, ssh.createConnector(config.stateDir(), session)).uninstall(nodes);
+            String warning = "This deletes the data of local volumes on " + String.join(", ", nodes) + ".";
+            return features.call(
+                    NodeUninstaller.class,
+                    "node rm --wipe",
+                    uninstaller -> force || new Confirmation(session).confirm(warning)
+                            ? uninstaller.uninstall(nodes, ssh, session)
+                            : Outcome.done());
         }
         return Outcome.each(nodes, node -> {
             control.nodes().remove(node, force);

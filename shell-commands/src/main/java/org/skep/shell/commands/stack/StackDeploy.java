@@ -17,8 +17,6 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
-import org.skep.api.runtime.ImagePusher;
-import org.skep.api.runtime.NodeImages;
 import org.skep.compose.ArchivedFiles;
 import org.skep.compose.ExtractedProject;
 import org.skep.compose.Project;
@@ -31,11 +29,12 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.shell.commands.completion.StackNames;
-import org.skep.shell.commands.imagebuild.BuildOverrides;
-import org.skep.shell.commands.imagebuild.BuildRunner;
+import org.skep.shell.commands.feature.BuildOverrides;
+import org.skep.shell.commands.feature.ImageBuilder;
 import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.service.Requesters;
 import org.skep.shell.commands.service.WaitOptions;
+import org.skep.shell.feature.Features;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,6 +49,8 @@ public final class StackDeploy implements ShellCommand {
 
     /** A file system in memory, so that the secrets in a project archive are not written to disk. */
     private static final Path BUILD_DIRECTORY = Path.of("/dev/shm");
+
+    private static final String BUILD_OPERATION = "stack deploy --build";
 
     @Parameters(
             index = "0",
@@ -92,8 +93,7 @@ public final class StackDeploy implements ShellCommand {
 
     private final Control control;
     private final ServiceOptions serviceOptions;
-    private final List<NodeImages> engines;
-    private final List<ImagePusher> pushers;
+    private final Features features;
     private final List<SwarmBuilds> builds;
     private final InstantSource clock;
 
@@ -101,23 +101,20 @@ public final class StackDeploy implements ShellCommand {
     public StackDeploy(
             @Reference Control control,
             @Reference ServiceOptions serviceOptions,
-            @Reference(policyOption = ReferencePolicyOption.GREEDY) List<NodeImages> engines,
-            @Reference(policyOption = ReferencePolicyOption.GREEDY) List<ImagePusher> pushers,
+            @Reference Features features,
             @Reference(policyOption = ReferencePolicyOption.GREEDY) List<SwarmBuilds> builds) {
-        this(control, serviceOptions, engines, pushers, builds, InstantSource.system());
+        this(control, serviceOptions, features, builds, InstantSource.system());
     }
 
     StackDeploy(
             Control control,
             ServiceOptions serviceOptions,
-            List<NodeImages> engines,
-            List<ImagePusher> pushers,
+            Features features,
             List<SwarmBuilds> builds,
             InstantSource clock) {
         this.control = control;
         this.serviceOptions = serviceOptions;
-        this.engines = engines;
-        this.pushers = pushers;
+        this.features = features;
         this.builds = builds;
         this.clock = clock;
     }
@@ -134,6 +131,7 @@ public final class StackDeploy implements ShellCommand {
         if (build) {
             // Check before the archive is extracted, which can use much memory.
             control.hostAccess().buildImage(stack);
+            features.require(ImageBuilder.class, BUILD_OPERATION);
         }
         List<StackChange> changes;
         try (ExtractedProject archive = new ExtractedProject(BUILD_DIRECTORY)) {
@@ -188,19 +186,12 @@ public final class StackDeploy implements ShellCommand {
 
     private Project buildImages(Project project, ExtractedProject archive, Session session)
             throws InterruptedException {
-        if (engines.isEmpty() || pushers.isEmpty()) {
-            throw SkepException.state("NO_ENGINE", "cannot build images: this host has no Docker Engine", "");
-        }
-        // Fail before the build if this node is not a manager, or the swarm has no leader.
-        control.clusters().get();
-        if (builds.isEmpty()) {
-            throw SkepException.state(
-                    "NO_IMAGE_STORE",
-                    "cannot build images: this manager's image store is not running",
-                    "see \"bundle diag\"");
-        }
-        BuildRunner runner = new BuildRunner(engines.get(0), Optional.of(control.images()), session);
-        return new StackImageBuilder(project, runner, pushers.get(0), builds.get(0), control, archive)
-                .buildAll(new BuildOverrides(noCache, pull, Map.of()));
+        BuildOverrides overrides = new BuildOverrides(noCache, pull, Map.of());
+        return StackImages.withBuiltImages(
+                project,
+                features.call(
+                        ImageBuilder.class,
+                        BUILD_OPERATION,
+                        builder -> builder.buildAndStore(project, archive, overrides, session)));
     }
 }

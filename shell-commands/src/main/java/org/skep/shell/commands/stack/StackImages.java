@@ -3,6 +3,7 @@ package org.skep.shell.commands.stack;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -10,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.api.SkepException;
 import org.skep.api.runtime.ResolvedImage;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.compose.Project;
@@ -20,13 +22,35 @@ import org.skep.images.SwarmBuilds;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.PreStartStep;
 import org.skep.protocol.ServiceSpec;
-import org.skep.shell.commands.compose.project.ProjectImages;
 import org.skep.shell.commands.registry.DigestResolver;
 
 /** Gives the services of a stack the images that its builds have stored. */
-final class StackImages {
+public final class StackImages {
 
     private StackImages() {}
+
+    /** Returns the name under which the swarm stores the image of a service. */
+    public static SwarmImageName storedName(Project project, String service) {
+        String image = image(project.services().get(service).spec());
+        if (image.contains("@")) {
+            throw SkepException.user(
+                    "IMAGE_INVALID", "cannot build " + service + ": its image has a digest", "remove the digest");
+        }
+        return SwarmImageName.parse(SwarmImageName.hasHost(image) ? image : repository(project.name() + "-" + service));
+    }
+
+    /** Names of services allow capitals and sequences of separators, but names of repositories do not. */
+    private static String repository(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[_-]{2,}", "-");
+    }
+
+    /** Returns the images that any service of the project can build. Other services may use the same images. */
+    public static Set<String> buildable(Map<String, Service> services) {
+        return services.values().stream()
+                .filter(service -> service.build().isPresent())
+                .map(service -> image(service.spec()))
+                .collect(Collectors.toSet());
+    }
 
     /** @param byService the stored image of each service that has a build section */
     static Project withBuiltImages(Project project, Map<String, ResolvedImage> byService) {
@@ -34,7 +58,7 @@ final class StackImages {
         byService.forEach((key, stored) -> {
             byImage.put(ImageName.tagged(image(project.services().get(key).spec())), stored);
             // A concurrent deploy through another manager can move the tag.
-            byImage.put(StackBuildHost.storedName(project, key).toString(), stored);
+            byImage.put(storedName(project, key).toString(), stored);
         });
         // A service without a build section can name the image of another service.
         Map<String, Service> services = new LinkedHashMap<>(project.services());
@@ -50,9 +74,8 @@ final class StackImages {
 
     /** Returns the project with the images that an earlier deploy has built, for a deploy that does not build. */
     static Project keepBuiltImages(Project project, Control control) {
-        Set<String> buildable = ProjectImages.buildable(project.services()).stream()
-                .map(ImageName::tagged)
-                .collect(Collectors.toSet());
+        Set<String> buildable =
+                buildable(project.services()).stream().map(ImageName::tagged).collect(Collectors.toSet());
         if (buildable.isEmpty()) {
             return project;
         }
@@ -108,7 +131,7 @@ final class StackImages {
         Set<String> repositories = new TreeSet<>();
         project.services().forEach((key, service) -> {
             if (build && service.build().isPresent()) {
-                repositories.add(StackBuildHost.storedName(project, key).repository());
+                repositories.add(storedName(project, key).repository());
             }
             images(service.spec())
                     .flatMap(image -> SwarmImageName.of(image).stream())
@@ -169,7 +192,7 @@ final class StackImages {
         return spec.getAnnotations().getName();
     }
 
-    static String image(ServiceSpec spec) {
+    public static String image(ServiceSpec spec) {
         return spec.getTask().getContainer().getImage();
     }
 }

@@ -15,6 +15,7 @@ import org.skep.control.Clusters.ManagersStatus;
 import org.skep.protocol.control.CapacityUsage;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
+import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarm;
 import org.skep.shell.commands.testing.Fakes;
@@ -37,8 +38,8 @@ class SystemInfoTest {
     void showsSwarmSection() {
         control.nodes.add(Fakes.node());
         control.nodes.add(Fakes.node("node2aaaaaaaaaaaaaaaaaaaa", "host2", false));
-        assertThat(CommandRunner.print(
-                        CommandRunner.run(new SystemInfo(control, new FakeSwarm(), config, List.of()), session)))
+        assertThat(CommandRunner.print(CommandRunner.run(
+                        new SystemInfo(control, new FakeSwarm(), config, new FakeFeatures(), List.of()), session)))
                 .startsWith(
                         "Server:\n Name: host1\n Server Version: 0.1.0\n Runtime: process\n Runtime Setting: auto (the detected runtime is kept")
                 .endsWith("""
@@ -90,8 +91,8 @@ class SystemInfoTest {
                         .putManagerBytes("host1", 400 << 20)
                         .build()));
 
-        assertThat(CommandRunner.print(
-                        CommandRunner.run(new SystemInfo(control, new FakeSwarm(), config, List.of()), session)))
+        assertThat(CommandRunner.print(CommandRunner.run(
+                        new SystemInfo(control, new FakeSwarm(), config, new FakeFeatures(), List.of()), session)))
                 .contains(
                         "  Manager Capacity:\n   Used: 100MiB (25%)\n   Limit: 400MiB\n   By Manager:\n    host1: 400MiB\n");
     }
@@ -100,28 +101,33 @@ class SystemInfoTest {
     void showsAddressWarning() {
         FakeSwarm swarm = new FakeSwarm();
         swarm.warning = "this host has lost its address";
-        assertThat(CommandRunner.print(CommandRunner.run(new SystemInfo(control, swarm, config, List.of()), session)))
+        assertThat(CommandRunner.print(CommandRunner.run(
+                        new SystemInfo(control, swarm, config, new FakeFeatures(), List.of()), session)))
                 .contains("\n  Warning: this host has lost its address\n");
-        Outcome.Objects json = (Outcome.Objects)
-                CommandRunner.run(new SystemInfo(control, swarm, config, List.of()), session, "--format", "json");
+        Outcome.Objects json = (Outcome.Objects) CommandRunner.run(
+                new SystemInfo(control, swarm, config, new FakeFeatures(), List.of()), session, "--format", "json");
         assertThat(json.objects().get(0)).containsEntry("Warnings", List.of("this host has lost its address"));
     }
 
     @Test
     void showsHostWarnings() {
         List<HostNetworking> host = List.of(() -> List.of("nft is missing"));
-        assertThat(CommandRunner.print(
-                        CommandRunner.run(new SystemInfo(control, new FakeSwarm().worker(), config, host), session)))
+        assertThat(CommandRunner.print(CommandRunner.run(
+                        new SystemInfo(control, new FakeSwarm().worker(), config, new FakeFeatures(), host), session)))
                 .endsWith("\n Warnings:\n  nft is missing");
-        Outcome.Objects json = (Outcome.Objects)
-                CommandRunner.run(new SystemInfo(control, new FakeSwarm(), config, host), session, "--format", "json");
+        Outcome.Objects json = (Outcome.Objects) CommandRunner.run(
+                new SystemInfo(control, new FakeSwarm(), config, new FakeFeatures(), host),
+                session,
+                "--format",
+                "json");
         assertThat(json.objects().get(0)).containsEntry("Warnings", List.of("nft is missing"));
     }
 
     @Test
     void showsWorkerStatus() {
         assertThat(CommandRunner.print(CommandRunner.run(
-                        new SystemInfo(control, new FakeSwarm().worker(), config, List.of()), session)))
+                        new SystemInfo(control, new FakeSwarm().worker(), config, new FakeFeatures(), List.of()),
+                        session)))
                 .contains("""
                         \sSwarm: active
                           NodeID: node1aaaaaaaaaaaaaaaaaaaa
@@ -132,14 +138,16 @@ class SystemInfoTest {
                            10.0.0.2:2377
                         """);
         assertThat(CommandRunner.print(CommandRunner.run(
-                        new SystemInfo(control, new FakeSwarm().locked(), config, List.of()), session)))
+                        new SystemInfo(control, new FakeSwarm().locked(), config, new FakeFeatures(), List.of()),
+                        session)))
                 .contains(" Swarm: locked\n Labels:");
     }
 
     @Test
     void showsInactiveSwarm() {
         assertThat(CommandRunner.print(CommandRunner.run(
-                        new SystemInfo(control, new FakeSwarm().inactive(), config, List.of()), session)))
+                        new SystemInfo(control, new FakeSwarm().inactive(), config, new FakeFeatures(), List.of()),
+                        session)))
                 .contains(" Swarm: inactive\n Labels:")
                 .doesNotContain("NodeID");
     }
@@ -148,7 +156,10 @@ class SystemInfoTest {
     void providesDockerFieldsToTemplates() {
         control.nodes.add(Fakes.node());
         Outcome outcome = CommandRunner.run(
-                new SystemInfo(control, new FakeSwarm(), config, List.of()), session, "--format", "json");
+                new SystemInfo(control, new FakeSwarm(), config, new FakeFeatures(), List.of()),
+                session,
+                "--format",
+                "json");
         assertThat(((Outcome.Objects) outcome).objects().get(0).get("Swarm").toString())
                 .contains("LocalNodeState=active", "NodeID=" + Fakes.NODE, "Managers=1");
         assertThat(((Outcome.Objects) outcome).format())

@@ -29,6 +29,7 @@ import org.skep.protocol.volume.VolumeMove;
 import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
+import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarm;
 import org.skep.shell.commands.testing.Fakes;
@@ -185,9 +186,11 @@ class NodeCommandsTest {
 
     @Test
     void removesNodes() {
-        assertThat(CommandRunner.print(CommandRunner.run(new NodeRm(control, Fakes.CONFIG), session, "host2", "nope")))
+        assertThat(CommandRunner.print(
+                        CommandRunner.run(new NodeRm(control, new FakeFeatures()), session, "host2", "nope")))
                 .isEqualTo("Error: node host2 is not down\nError: no such node: nope");
-        assertThat(CommandRunner.print(CommandRunner.run(new NodeRm(control, Fakes.CONFIG), session, "-f", "host2")))
+        assertThat(CommandRunner.print(
+                        CommandRunner.run(new NodeRm(control, new FakeFeatures()), session, "-f", "host2")))
                 .isEqualTo("host2");
         assertThat(control.nodes).hasSize(2);
     }

@@ -3,45 +3,15 @@ package org.skep.shell.commands.progress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import java.io.IOException;
 import java.lang.reflect.Constructor;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.skep.api.SkepException;
-import org.skep.api.command.Outcome;
 import org.skep.api.command.ShellCommand;
-import org.skep.control.ServiceChanges.Follower;
-import org.skep.control.Stacks;
 import org.skep.control.plugin.ServiceOptions;
-import org.skep.control.status.ServiceState;
-import org.skep.protocol.Annotations;
-import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.LogMessage;
-import org.skep.protocol.RestartPolicy.RestartCondition;
-import org.skep.protocol.SecretSpec;
-import org.skep.protocol.Service;
-import org.skep.protocol.ServiceDependency;
-import org.skep.protocol.ServiceDependency.Condition;
-import org.skep.protocol.Task;
-import org.skep.protocol.TaskState;
-import org.skep.protocol.Times;
-import org.skep.protocol.UpdateStatus.UpdateState;
-import org.skep.protocol.control.ContentUpdate;
-import org.skep.protocol.stack.StackChange;
-import org.skep.shell.commands.compose.ComposeRun;
-import org.skep.shell.commands.compose.ComposeStart;
-import org.skep.shell.commands.compose.ComposeUp;
 import org.skep.shell.commands.config.ConfigUpdate;
 import org.skep.shell.commands.secret.SecretUpdate;
 import org.skep.shell.commands.service.ServiceCreate;
@@ -51,148 +21,41 @@ import org.skep.shell.commands.service.ServiceUpdate;
 import org.skep.shell.commands.service.ServiceWait;
 import org.skep.shell.commands.stack.StackDeploy;
 import org.skep.shell.commands.stack.StackRollback;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.shell.commands.testing.FakeContainers;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.shell.commands.testing.FakeImages;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.shell.commands.testing.Fakes;
+import org.skep.shell.commands.testing.ExitStatusTable;
+import org.skep.shell.commands.testing.FakeFeatures;
 
-/** Runs every command that waits against every kind of workload and behavior, with scripted tasks and a simulated clock. */
-class ExitStatusTableTest {
-
-    /** A command that is still waiting after this time hangs. */
-    private static final long LIMIT_SECONDS = 900;
-
-    private static final long SLOW_SECONDS = 300;
-
-    /** The role of the service whose tasks show the behavior. The commands name the service {@code app}. */
-    enum Subject {
-        SERVICE,
-        JOB,
-        /** {@code app} requires that {@code db} is healthy. */
-        SERVICE_DEPENDENCY,
-        /** {@code app} requires that the job {@code db} has completed. */
-        JOB_DEPENDENCY,
-        /** As {@link #JOB_DEPENDENCY}, but {@code db} is a service that is not restarted. */
-        ONE_SHOT_DEPENDENCY,
-        /** As {@link #SERVICE_DEPENDENCY}, but the update of {@code app} is held back, not its task. */
-        UPDATE_DEPENDENCY;
-
-        boolean isJob() {
-            return this == JOB || this == JOB_DEPENDENCY;
-        }
-
-        boolean mustComplete() {
-            return isJob() || this == ONE_SHOT_DEPENDENCY;
-        }
-
-        boolean isDependency() {
-            return this != SERVICE && this != JOB;
-        }
-    }
-
-    enum Behavior {
-        STARTS(""),
-        SLOW(""),
-        CANNOT_START("executable file not found"),
-        REJECTED("no such image"),
-        NO_NODE("no suitable node"),
-        EXITS_EARLY("task: non-zero exit (3)"),
-        UNHEALTHY("unhealthy container: connection refused");
-
-        final String error;
-
-        Behavior(String error) {
-            this.error = error;
-        }
-    }
-
-    enum Command {
-        SERVICE_CREATE(ServiceCreate.class, "--name shop_app web"),
-        SERVICE_UPDATE(ServiceUpdate.class, "--force shop_app"),
-        SERVICE_SCALE(ServiceScale.class, "shop_app=1"),
-        SERVICE_ROLLBACK(ServiceRollback.class, "shop_app"),
-        SERVICE_WAIT(ServiceWait.class, "shop_app"),
-        SECRET_UPDATE(SecretUpdate.class, "key content"),
-        CONFIG_UPDATE(ConfigUpdate.class, "key content"),
-        STACK_DEPLOY(StackDeploy.class, "--resolve-image never shop"),
-        STACK_ROLLBACK(StackRollback.class, "shop"),
-        COMPOSE_UP_DETACH(ComposeUp.class, "-d"),
-        COMPOSE_UP_WAIT(ComposeUp.class, "--wait"),
-        COMPOSE_START(ComposeStart.class, ""),
-        COMPOSE_RUN(ComposeRun.class, "-d app");
-
-        final Class<? extends ShellCommand> type;
-        final String arguments;
-
-        Command(Class<? extends ShellCommand> type, String arguments) {
-            this.type = type;
-            this.arguments = arguments;
-        }
-
-        boolean isCompose() {
-            return name().startsWith("COMPOSE");
-        }
-    }
-
-    @TempDir
-    Path directory;
-
-    private final FakeControl control = new FakeControl();
-    private final FakeSession session = new FakeSession().file("content", "new");
-    private Instant now = Fakes.NOW;
-    private Subject subject;
-    private Behavior behavior;
-    private Command command;
-    private Service app;
-    private Service db;
+class ExitStatusTableTest extends ExitStatusTable {
 
     static Stream<Arguments> table() {
-        return Stream.of(Command.values()).flatMap(command -> Stream.of(Subject.values())
-                .filter(subject -> applies(command, subject))
-                .flatMap(subject ->
-                        Stream.of(Behavior.values()).map(behavior -> Arguments.of(command, subject, behavior))));
+        return rows(command -> !command.isCompose());
     }
 
-    /** A Compose project has no jobs, and a one-off command has no update. */
-    private static boolean applies(Command command, Subject subject) {
-        return !(command.isCompose() && subject.isJob())
-                && !(command == Command.COMPOSE_RUN && subject == Subject.UPDATE_DEPENDENCY);
-    }
-
-    private static boolean succeeds(Command command, Subject subject, Behavior behavior) {
-        return switch (behavior) {
-            case STARTS, SLOW -> true;
-            case CANNOT_START, REJECTED, NO_NODE -> false;
-            // A detached one-off command succeeds as soon as it has started.
-            case EXITS_EARLY -> command == Command.COMPOSE_RUN && subject == Subject.SERVICE;
-            // Compose leaves an unhealthy container running. That is enough unless something requires its health.
-            case UNHEALTHY ->
-                command.isCompose()
-                        && (subject == Subject.ONE_SHOT_DEPENDENCY
-                                || subject == Subject.SERVICE && command != Command.COMPOSE_UP_WAIT);
+    @Override
+    protected ShellCommand newCommand(Command command, InstantSource clock) throws ReflectiveOperationException {
+        ServiceOptions options = List::of;
+        return switch (command) {
+            case SERVICE_CREATE -> create(ServiceCreate.class, control, options, List.of(), clock);
+            case SERVICE_UPDATE -> create(ServiceUpdate.class, control, options, List.of(), clock);
+            case STACK_DEPLOY -> create(StackDeploy.class, control, options, new FakeFeatures(), List.of(), clock);
+            case SERVICE_SCALE -> create(ServiceScale.class, control, clock);
+            case SERVICE_ROLLBACK -> create(ServiceRollback.class, control, clock);
+            case SERVICE_WAIT -> create(ServiceWait.class, control, clock);
+            case SECRET_UPDATE -> create(SecretUpdate.class, control, clock);
+            case CONFIG_UPDATE -> create(ConfigUpdate.class, control, clock);
+            case STACK_ROLLBACK -> create(StackRollback.class, control, clock);
+            default -> throw new IllegalArgumentException(command.name());
         };
     }
 
-    @ParameterizedTest(name = "{0}: {1} {2}")
-    @MethodSource("table")
-    void exitsWithZeroOnlyIfTheWorkSucceeded(
-            Command commandUnderTest, Subject subjectUnderTest, Behavior behaviorUnderTest) throws Exception {
-        String error = run(commandUnderTest, subjectUnderTest, behaviorUnderTest);
-
-        if (!succeeds(commandUnderTest, subjectUnderTest, behaviorUnderTest)) {
-            assertThat(error).contains(behaviorUnderTest.error);
-            if (subjectUnderTest.isDependency()) {
-                assertThat(error).contains("shop_db").doesNotContain("waits until");
-                assertThat(session.stderr()).contains("shop_app waits until shop_db");
-            }
-        } else {
-            assertThat(error).isEmpty();
-            assertThat(elapsed())
-                    .as("seconds waited")
-                    .isGreaterThanOrEqualTo(behaviorUnderTest == Behavior.SLOW ? SLOW_SECONDS : 1);
-        }
+    /** The constructors that take a clock are not public. */
+    private static ShellCommand create(Class<? extends ShellCommand> type, Object... arguments)
+            throws ReflectiveOperationException {
+        Constructor<?> constructor = Stream.of(type.getDeclaredConstructors())
+                .filter(candidate -> List.of(candidate.getParameterTypes()).contains(InstantSource.class))
+                .findFirst()
+                .orElseThrow();
+        constructor.setAccessible(true);
+        return (ShellCommand) constructor.newInstance(arguments);
     }
 
     @Test
@@ -213,215 +76,5 @@ class ExitStatusTableTest {
                         "  |   no such table",
                         "shop_app waits until shop_db has completed");
         assertThat(control.logSource).isEqualTo("task1x0aaaaaaaaaaaaaaaaaa");
-    }
-
-    /** @return the error of the command; empty if it succeeded */
-    private String run(Command commandUnderTest, Subject subjectUnderTest, Behavior behaviorUnderTest)
-            throws IOException, ReflectiveOperationException {
-        command = commandUnderTest;
-        subject = subjectUnderTest;
-        behavior = behaviorUnderTest;
-        createServices();
-        Path project = Files.createDirectory(directory.resolve("shop"));
-        Files.writeString(project.resolve("compose.yaml"), "services: {app: {image: web}}");
-        session.variable("SKEP_PWD", project.toString());
-        control.nodes.add(Fakes.node());
-        Annotations key = Annotations.newBuilder().setName("key").build();
-        control.secrets.create(SecretSpec.newBuilder().setAnnotations(key).build());
-        control.configs.create(ConfigSpec.newBuilder().setAnnotations(key).build());
-        control.secrets.result =
-                ContentUpdate.newBuilder().addServices(app.getId()).build();
-        control.configs.result = control.secrets.result;
-        control.changes = this::follow;
-        try {
-            Outcome outcome = CommandRunner.run(
-                    newCommand(),
-                    session,
-                    Stream.of(commandUnderTest.arguments.split(" "))
-                            .filter(word -> !word.isEmpty())
-                            .toArray(String[]::new));
-            return outcome instanceof Outcome.Text ? "" : CommandRunner.print(outcome);
-        } catch (SkepException e) {
-            return e.getMessage();
-        }
-    }
-
-    /** The constructors that take a clock are not public. */
-    private ShellCommand newCommand() throws ReflectiveOperationException {
-        Constructor<?> constructor = Stream.of(command.type.getDeclaredConstructors())
-                .filter(candidate -> List.of(candidate.getParameterTypes()).contains(InstantSource.class))
-                .findFirst()
-                .orElseThrow();
-        constructor.setAccessible(true);
-        InstantSource clock = () -> now;
-        ServiceOptions options = List::of;
-        return (ShellCommand)
-                switch (command) {
-                    case SERVICE_CREATE, SERVICE_UPDATE -> constructor.newInstance(control, options, List.of(), clock);
-                    case STACK_DEPLOY ->
-                        constructor.newInstance(control, options, List.of(), List.of(), List.of(), clock);
-                    case COMPOSE_RUN -> constructor.newInstance(control, options, List.of(new FakeImages()), clock);
-                    case COMPOSE_UP_DETACH, COMPOSE_UP_WAIT ->
-                        constructor.newInstance(
-                                control, options, List.of(new FakeImages()), List.of(new FakeContainers()), clock);
-                    default -> constructor.newInstance(control, clock);
-                };
-    }
-
-    private void createServices() {
-        Service.Builder first = service("shop_app");
-        Service.Builder second = service("shop_db");
-        Service.Builder tested = subject.isDependency() ? second : first;
-        if (subject.isJob()) {
-            tested.getSpecBuilder()
-                    .getReplicatedJobBuilder()
-                    .setTotalCompletions(1)
-                    .setMaxConcurrent(1);
-        } else if (subject == Subject.ONE_SHOT_DEPENDENCY) {
-            tested.getSpecBuilder().getTaskBuilder().getRestartBuilder().setCondition(RestartCondition.NONE);
-        }
-        if (subject.isDependency()) {
-            first.getSpecBuilder()
-                    .addDependsOn(ServiceDependency.newBuilder()
-                            .setService("shop_db")
-                            .setCondition(subject.mustComplete() ? Condition.COMPLETED : Condition.HEALTHY));
-        }
-        app = first.setPreviousSpec(first.getSpec()).build();
-        db = second.build();
-        for (Service service : subject.isDependency() ? List.of(app, db) : List.of(app)) {
-            control.services.add(service);
-            // "compose run" creates its own service, which the follower treats as app.
-            if (command != Command.COMPOSE_RUN) {
-                control.stacks.changes.add(StackChange.newBuilder()
-                        .setAction(StackChange.Action.CREATE)
-                        .setNoun("service")
-                        .setName(service.getSpec().getAnnotations().getName())
-                        .setId(service.getId())
-                        .build());
-            }
-        }
-    }
-
-    private static Service.Builder service(String name) {
-        Service.Builder service = Fakes.service(name, 1).toBuilder().setMeta(Fakes.meta(10, 0));
-        service.getSpecBuilder().getAnnotationsBuilder().putLabels(Stacks.LABEL, "shop");
-        return service;
-    }
-
-    /** Time passes while the command waits. */
-    private Follower follow(String id) {
-        return new Follower() {
-            private boolean first = true;
-
-            @Override
-            public ServiceState next(Duration timeout) {
-                now = first ? now : now.plus(timeout);
-                first = false;
-                assertThat(elapsed()).as("seconds until the command returns").isLessThan(LIMIT_SECONDS);
-                return id.equals(db.getId()) || !subject.isDependency()
-                        ? tested(subject.isDependency() ? db : app)
-                        : dependent();
-            }
-
-            @Override
-            public void close() {}
-        };
-    }
-
-    private long elapsed() {
-        return Duration.between(Fakes.NOW, now).toSeconds();
-    }
-
-    private long readyAt() {
-        return behavior == Behavior.STARTS ? 2 : SLOW_SECONDS;
-    }
-
-    private ServiceState dependent() {
-        if (succeeds(command, subject, behavior) && elapsed() > readyAt()) {
-            return Fakes.serviceStatus(
-                    now, app, task(app, 0, TaskState.RUNNING, readyAt() + 1, "").build());
-        }
-        String reason = "waits until shop_db " + (subject.mustComplete() ? "has completed" : "is healthy");
-        if (subject == Subject.UPDATE_DEPENDENCY) {
-            Service.Builder held = app.toBuilder();
-            held.getUpdateStatusBuilder()
-                    .setState(UpdateState.UPDATING)
-                    .setStartedAt(Times.timestamp(Fakes.NOW))
-                    .setHeldBack(true)
-                    .setMessage("update " + reason);
-            return Fakes.serviceStatus(now, held.build());
-        }
-        Task.Builder task = task(app, 0, TaskState.PENDING, 0, reason).clearNodeId();
-        task.getStatusBuilder().setHeldBack(true);
-        return Fakes.serviceStatus(now, app, task.build());
-    }
-
-    private ServiceState tested(Service service) {
-        List<Task.Builder> tasks =
-                switch (behavior) {
-                    case STARTS, SLOW -> List.of(succeeding(service));
-                    case NO_NODE ->
-                        List.of(task(service, 0, TaskState.PENDING, 0, behavior.error)
-                                .clearNodeId());
-                    case CANNOT_START -> attempts(service, TaskState.STARTING, 1, TaskState.FAILED, 0);
-                    case REJECTED -> attempts(service, TaskState.PREPARING, 1, TaskState.REJECTED, 0);
-                    case EXITS_EARLY -> attempts(service, TaskState.RUNNING, 3, TaskState.FAILED, 3);
-                    case UNHEALTHY -> unhealthy(service);
-                };
-        return Fakes.serviceStatus(
-                now, service, tasks.stream().map(Task.Builder::build).toArray(Task[]::new));
-    }
-
-    private Task.Builder succeeding(Service service) {
-        if (elapsed() < readyAt()) {
-            boolean works = subject.mustComplete() && elapsed() >= 1;
-            return task(service, 0, works ? TaskState.RUNNING : TaskState.STARTING, 0, "");
-        }
-        return task(service, 0, subject.mustComplete() ? TaskState.COMPLETE : TaskState.RUNNING, readyAt(), "");
-    }
-
-    private List<Task.Builder> unhealthy(Service service) {
-        if (!command.isCompose()) {
-            return attempts(service, TaskState.STARTING, 90, TaskState.FAILED, 137);
-        }
-        if (subject.mustComplete() && elapsed() >= readyAt()) {
-            return List.of(succeeding(service));
-        }
-        boolean oneOff = command == Command.COMPOSE_RUN && subject == Subject.SERVICE;
-        // A one-off command has no health check.
-        return List.of(
-                elapsed() < 90
-                        ? task(service, 0, TaskState.STARTING, 0, "")
-                        : task(service, 0, oneOff ? TaskState.RUNNING : TaskState.STARTING, 90, behavior.error));
-    }
-
-    /** Tasks that each fail after some seconds, and are replaced after the restart delay if the policy allows. */
-    private List<Task.Builder> attempts(Service service, TaskState live, long seconds, TaskState end, int exitCode) {
-        List<Task.Builder> tasks = new ArrayList<>();
-        long start = 0;
-        for (int attempt = 0; ; attempt++) {
-            if (elapsed() < start) {
-                tasks.add(task(service, attempt, TaskState.READY, start, "").setDesiredState(TaskState.READY));
-                return tasks;
-            }
-            if (elapsed() < start + seconds) {
-                boolean launching = live == TaskState.RUNNING && elapsed() == start;
-                tasks.add(task(service, attempt, launching ? TaskState.STARTING : live, start, ""));
-                return tasks;
-            }
-            Task.Builder failed = task(service, attempt, end, start + seconds, behavior.error);
-            failed.getStatusBuilder().getContainerBuilder().setExitCode(exitCode);
-            tasks.add(failed);
-            if (subject == Subject.ONE_SHOT_DEPENDENCY || command == Command.COMPOSE_RUN && !subject.isDependency()) {
-                return tasks;
-            }
-            start += seconds + (5L << attempt);
-        }
-    }
-
-    private static Task.Builder task(Service service, int attempt, TaskState state, long since, String error) {
-        Task.Builder task = Fakes.task(service, 1, attempt, state).toBuilder();
-        task.getStatusBuilder().setErr(error).setTimestamp(Fakes.ago(-since));
-        return task;
     }
 }

@@ -13,6 +13,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
+import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.Fakes;
 
@@ -37,7 +38,7 @@ class DefaultNetworkTest {
         session.variable("SKEP_PWD", directory.toString());
         Files.writeString(directory.resolve("compose.yaml"), compose);
         CommandRunner.run(
-                new StackDeploy(control, List::of, List.of(), List.of(), List.of(), InstantSource.fixed(Fakes.NOW)),
+                new StackDeploy(control, List::of, new FakeFeatures(), List.of(), InstantSource.fixed(Fakes.NOW)),
                 session,
                 "-d --resolve-image never shop".split(" "));
         return control.stacks.deployed;

@@ -27,6 +27,7 @@ import org.skep.protocol.stack.StackChange.Action;
 import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
+import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.Fakes;
 
@@ -50,7 +51,7 @@ class StackCommandsTest {
     }
 
     private StackDeploy deploy() {
-        return new StackDeploy(control, List::of, List.of(), List.of(), List.of(), CLOCK);
+        return new StackDeploy(control, List::of, new FakeFeatures(), List.of(), CLOCK);
     }
 
     private static StackChange change(Action action, String noun, String name) {

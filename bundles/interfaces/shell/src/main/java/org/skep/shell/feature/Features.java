@@ -19,6 +19,11 @@ public interface Features {
      */
     <S, T> T call(Class<S> type, String operation, Action<S, T> action) throws InterruptedException;
 
+    /** Fails as {@link #call} does, so that a command can check for the service before it changes anything. */
+    default void require(Class<?> type, String operation) throws InterruptedException {
+        call(type, operation, service -> service);
+    }
+
     /** Work that requires a feature's service. */
     interface Action<S, T> {
         T run(S service) throws InterruptedException;

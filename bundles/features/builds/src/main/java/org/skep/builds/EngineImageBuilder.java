@@ -1,0 +1,84 @@
+package org.skep.builds;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.skep.api.SkepException;
+import org.skep.api.command.Session;
+import org.skep.api.runtime.ImagePusher;
+import org.skep.api.runtime.NodeImages;
+import org.skep.api.runtime.ResolvedImage;
+import org.skep.compose.ExtractedProject;
+import org.skep.compose.Project;
+import org.skep.compose.Service;
+import org.skep.control.Control;
+import org.skep.images.SwarmBuilds;
+import org.skep.shell.commands.feature.BuildOverrides;
+import org.skep.shell.commands.feature.ImageBuilder;
+import org.skep.shell.commands.stack.LocalEngine;
+
+/** Builds the images of Compose projects and stacks in this node's Docker Engine. */
+@Component
+public final class EngineImageBuilder implements ImageBuilder {
+
+    private final Control control;
+    private final List<NodeImages> engines;
+    private final List<ImagePusher> pushers;
+    private final List<SwarmBuilds> builds;
+
+    @Activate
+    public EngineImageBuilder(
+            @Reference Control control,
+            @Reference(policyOption = ReferencePolicyOption.GREEDY) List<NodeImages> engines,
+            @Reference(policyOption = ReferencePolicyOption.GREEDY) List<ImagePusher> pushers,
+            @Reference(policyOption = ReferencePolicyOption.GREEDY) List<SwarmBuilds> builds) {
+        this.control = control;
+        this.engines = engines;
+        this.pushers = pushers;
+        this.builds = builds;
+    }
+
+    @Override
+    public void buildLocally(
+            Map<String, Service> services, Collection<String> selected, BuildOverrides overrides, Session session)
+            throws InterruptedException {
+        LocalEngine engine = LocalEngine.of(engines, control, session);
+        BuildHost host = new ComposeBuildHost(services, control.hostAccess(), session);
+        List<BuildStep> steps = new BuildPlanner(services, host, engine.images(), overrides).plan(selected);
+        try (NodeImages.TagLock ignored = BuildStep.lockTags(steps, engine)) {
+            for (BuildStep step : steps) {
+                if (!step.build().pull()) {
+                    step.pullBaseImages(engine);
+                }
+                step.run(engine);
+            }
+        }
+    }
+
+    @Override
+    public Map<String, ResolvedImage> buildAndStore(
+            Project project, ExtractedProject archive, BuildOverrides overrides, Session session)
+            throws InterruptedException {
+        if (engines.isEmpty() || pushers.isEmpty()) {
+            throw SkepException.state("NO_ENGINE", "cannot build images: this host has no Docker Engine", "");
+        }
+        // Fail before the build if this node is not a manager, or the swarm has no leader.
+        control.clusters().get();
+        if (builds.isEmpty()) {
+            throw SkepException.state(
+                    "NO_IMAGE_STORE",
+                    "cannot build images: this manager's image store is not running",
+                    "see \"bundle diag\"");
+        }
+        LocalEngine engine = new LocalEngine(engines.get(0), Optional.of(control.images()), session);
+        StoredImages images = new StoredImages(control.images(), pushers.get(0), engine);
+        BuildCache cache =
+                new BuildCache(project.name(), control.nodes().get("self").getId(), builds.get(0), images, engine);
+        return new StackImageBuilder(project, archive, engine, cache, images, builds.get(0)).buildAll(overrides);
+    }
+}

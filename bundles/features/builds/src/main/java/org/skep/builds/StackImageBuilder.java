@@ -1,0 +1,88 @@
+package org.skep.builds;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.skep.api.SkepException;
+import org.skep.api.runtime.NodeImages;
+import org.skep.api.runtime.ResolvedImage;
+import org.skep.api.runtime.SwarmImageName;
+import org.skep.compose.ExtractedProject;
+import org.skep.compose.Project;
+import org.skep.images.StoredBuild;
+import org.skep.images.SwarmBuilds;
+import org.skep.shell.commands.feature.BuildOverrides;
+import org.skep.shell.commands.stack.LocalEngine;
+import org.skep.shell.commands.stack.StackImages;
+
+/**
+ * Builds the images of a stack on this node, and stores them in the swarm.
+ *
+ * @param archive holds the project's files, if the project came as an archive
+ */
+record StackImageBuilder(
+        Project project,
+        ExtractedProject archive,
+        LocalEngine engine,
+        BuildCache cache,
+        StoredImages images,
+        SwarmBuilds builds) {
+
+    /** Returns the stored image of each service that has a build section. */
+    Map<String, ResolvedImage> buildAll(BuildOverrides overrides) throws InterruptedException {
+        Map<String, ResolvedImage> stored = new LinkedHashMap<>();
+        try {
+            BuildHost host = new StackBuildHost(project, archive, engine.session());
+            List<BuildStep> steps = new BuildPlanner(project.services(), host, engine.images(), overrides)
+                    .plan(project.services().keySet());
+            if (steps.isEmpty()) {
+                engine.print("warning: --build has no effect, because no service has a build section");
+            }
+            try (NodeImages.TagLock ignored = BuildStep.lockTags(steps, engine)) {
+                for (BuildStep step : steps) {
+                    stored.putAll(run(step, stored));
+                }
+            }
+        } catch (SkepException e) {
+            throw new SkepException(
+                    e.kind(),
+                    e.code(),
+                    archive.withProjectPaths(e.getMessage()),
+                    archive.withProjectPaths(e.hint()),
+                    e);
+        }
+        stored.forEach(images::checkStillStored);
+        return stored;
+    }
+
+    /** Returns the stored image of each service of the step. */
+    private Map<String, ResolvedImage> run(BuildStep step, Map<String, ResolvedImage> earlier)
+            throws InterruptedException {
+        step.pullBaseImages(engine);
+        NodeImages.Inputs inputs = engine.images().inputs(step.build());
+        Optional<String> key = inputs.digest().map(digest -> BuildCache.key(digest, step, earlier));
+        Optional<StoredBuild> reused = key.isPresent() ? cache.reuse(step, key.get()) : Optional.empty();
+        if (reused.isEmpty()) {
+            step.run(engine);
+        }
+        Map<String, String> digests =
+                new HashMap<>(reused.map(StoredBuild::digests).orElse(Map.of()));
+        Map<String, ResolvedImage> stored = new LinkedHashMap<>();
+        for (String service : step.services()) {
+            SwarmImageName name = StackImages.storedName(project, service);
+            ResolvedImage image = images.store(name, Optional.ofNullable(digests.get(name.repository())));
+            SwarmImageName pinned = SwarmImageName.parse(image.reference());
+            builds.publish(pinned, archive.commit().or(inputs::commit));
+            digests.put(name.repository(), pinned.digest());
+            stored.put(service, image);
+        }
+        // If a file changed during the build, the image may not match either state of the files.
+        if (key.isPresent()
+                && (reused.isPresent() || engine.images().inputs(step.build()).equals(inputs))) {
+            cache.save(step, key.get(), digests, reused);
+        }
+        return stored;
+    }
+}

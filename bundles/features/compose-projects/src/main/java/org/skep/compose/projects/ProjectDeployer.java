@@ -1,0 +1,170 @@
+package org.skep.compose.projects;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.command.Session;
+import org.skep.api.runtime.NodeImages;
+import org.skep.compose.Declared;
+import org.skep.compose.Project;
+import org.skep.control.Control;
+import org.skep.control.status.DeploymentTracker;
+import org.skep.control.status.Goal;
+import org.skep.protocol.Mount;
+import org.skep.protocol.Service;
+import org.skep.protocol.stack.StackChange;
+import org.skep.protocol.stack.StackChange.Action;
+import org.skep.protocol.stack.StackSpec;
+import org.skep.shell.commands.progress.StackConvergence;
+import org.skep.shell.commands.service.Requesters;
+import org.skep.shell.commands.stack.LocalEngine;
+import org.skep.shell.commands.stack.StackChanges;
+import org.skep.shell.feature.Features;
+
+/**
+ * Deploys a project on this node.
+ *
+ * @param loaded the project with all services, including those that the command line does not select
+ */
+public record ProjectDeployer(
+        Project loaded,
+        Control control,
+        List<NodeImages> imageEngines,
+        Features features,
+        InstantSource clock,
+        Session session) {
+
+    /**
+     * Waits until the containers are running, without a deadline. As in Docker Compose, the containers do not have to
+     * be healthy.
+     */
+    static final DeploymentTracker.Options UNTIL_RUNNING = new DeploymentTracker.Options(false, Instant.MAX);
+
+    /**
+     * Pulls or builds the images, and adapts the project to this node.
+     *
+     * @param policy overrides the {@code pull_policy} of the services
+     */
+    Project prepare(Project selected, Optional<ProjectImages.PullPolicy> policy) throws InterruptedException {
+        checkExternalVolumes(selected);
+
+        SingleNodeBinding node = localNode();
+        ProjectImages images = new ProjectImages(LocalEngine.of(imageEngines, control, session), features);
+        images.ensurePresent(selected.services(), loaded.services(), policy);
+        return node.bind(images.applyImageMetadata(selected));
+    }
+
+    /** As {@link #prepare}, but does not pull or build images. */
+    Project prepareDryRun(Project selected) throws InterruptedException {
+        checkExternalVolumes(selected);
+        return localNode()
+                .bind(new ProjectImages(LocalEngine.of(imageEngines, control, session), features)
+                        .applyImageMetadata(selected));
+    }
+
+    /**
+     * Fails if a mounted external volume does not exist. Otherwise the mount would create an empty volume without the
+     * expected data.
+     */
+    private void checkExternalVolumes(Project selected) {
+        Set<String> mounted = selected.services().values().stream()
+                .flatMap(service -> service.spec().getTask().getContainer().getMountsList().stream())
+                .map(Mount::getSource)
+                .collect(Collectors.toSet());
+        List<String> externalNames = selected.volumes().values().stream()
+                .filter(Declared::external)
+                .map(volume -> volume.spec().getAnnotations().getName())
+                .filter(name -> mounted.contains(name) && !name.contains("{{"))
+                .toList();
+        if (externalNames.isEmpty()) {
+            return;
+        }
+        Set<String> existingNames = control.volumes().list().stream()
+                .map(volume -> volume.getSpec().getAnnotations().getName())
+                .collect(Collectors.toSet());
+        externalNames.stream()
+                .filter(name -> !existingNames.contains(name))
+                .findFirst()
+                .ifPresent(name -> {
+                    throw SkepException.user(
+                            ErrorCodes.NOT_FOUND,
+                            "external volume " + name + " does not exist",
+                            "create it with \"volume create " + name + "\"");
+                });
+    }
+
+    /**
+     * Returns the binding to this node. Call this before building images, so that the command fails early on a node
+     * that is not in a swarm.
+     */
+    private SingleNodeBinding localNode() {
+        return new SingleNodeBinding(control.nodes().get("self").getId());
+    }
+
+    List<StackChange> deploy(String name, StackSpec spec, boolean prune) {
+        List<StackChange> changes = control.stacks().deploy(name, spec, prune, Requesters.of(session));
+        // Use standard error, because standard output is reserved for the output of a one-off command.
+        StackChanges.progressLines(changes).forEach(session.err()::println);
+        session.err().flush();
+        return changes;
+    }
+
+    /**
+     * Starts the services that are stopped or have exited, for example after a reboot.
+     *
+     * @param forceRecreate whether to also recreate unchanged services
+     * @return the goals to wait for
+     */
+    Map<String, Goal> start(List<StackChange> changes, boolean forceRecreate) {
+        ServiceStartStop startStop = new ServiceStartStop(control, clock, session);
+        for (StackChange change : changes) {
+            if (isDeployedService(change) && change.getAction() != Action.CREATE && !change.getRestarts()) {
+                Service service = control.services().get(change.getId());
+                if (forceRecreate) {
+                    startStop.recreate(service);
+                } else if (change.getAction() == Action.NONE) {
+                    startStop.start(service);
+                }
+            }
+        }
+        recreateDependents(changes, startStop);
+        return StackConvergence.goals(changes);
+    }
+
+    /** Recreates the services that have {@code restart: true} for a dependency whose containers were replaced. */
+    private void recreateDependents(List<StackChange> changes, ServiceStartStop startStop) {
+        Set<String> replacedIds = changes.stream()
+                .filter(change -> isDeployedService(change) && change.getRestarts())
+                .map(StackChange::getId)
+                .collect(Collectors.toSet());
+        if (replacedIds.isEmpty()) {
+            return;
+        }
+        List<Service> all = changes.stream()
+                .filter(ProjectDeployer::isDeployedService)
+                .map(change -> control.services().get(change.getId()))
+                .toList();
+        List<Service> restarted = all.stream()
+                .filter(service -> replacedIds.contains(service.getId()))
+                .toList();
+        Set<String> createdIds = changes.stream()
+                .filter(change -> change.getAction() == Action.CREATE)
+                .map(StackChange::getId)
+                .collect(Collectors.toSet());
+        new RestartDependents(all)
+                .withDependents(restarted).stream()
+                        .filter(service ->
+                                !replacedIds.contains(service.getId()) && !createdIds.contains(service.getId()))
+                        .forEach(startStop::recreate);
+    }
+
+    static boolean isDeployedService(StackChange change) {
+        return change.getNoun().equals("service") && change.getAction() != Action.REMOVE;
+    }
+}

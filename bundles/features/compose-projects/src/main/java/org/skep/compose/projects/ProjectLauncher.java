@@ -1,0 +1,78 @@
+package org.skep.compose.projects;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.skep.api.command.Outcome;
+import org.skep.compose.Project;
+import org.skep.compose.Service;
+import org.skep.control.status.DeploymentTracker;
+import org.skep.control.status.Goal;
+import org.skep.protocol.stack.StackChange;
+import org.skep.protocol.stack.StackSpec;
+import org.skep.shell.commands.progress.StackConvergence;
+import org.skep.shell.commands.stack.StackSpecs;
+
+/** Deploys and starts a project on this node, for {@code compose up}. */
+public record ProjectLauncher(ProjectDeployer deployer, Options options) {
+
+    /** @param pullPolicy overrides the {@code pull_policy} of the services */
+    public record Options(
+            Optional<ProjectImages.PullPolicy> pullPolicy,
+            boolean noBuild,
+            boolean forceRecreate,
+            boolean removeOrphans) {}
+
+    /** Returns the changes that a deploy would make, from a dry run on the manager. Pulls and builds no images. */
+    public List<StackChange> dryRun(Project project) throws InterruptedException {
+        StackSpec spec = toStackSpec(deployer.prepareDryRun(project));
+        return deployer.control().stacks().rehearse(project.name(), spec, options.removeOrphans());
+    }
+
+    /**
+     * Starts the services, and waits until they are running.
+     *
+     * @param requireHealthy whether the containers must also pass their health checks
+     * @return the IDs of the services
+     */
+    public Set<String> upDetached(Project project, boolean requireHealthy, Optional<Duration> timeout)
+            throws InterruptedException {
+        List<StackChange> changes = deploy(prepare(project));
+        Instant deadline = timeout.map(deployer.clock().instant()::plus).orElse(Instant.MAX);
+        Map<String, Goal> goals = deployer.start(changes, options.forceRecreate());
+        DeploymentTracker.Options waitOptions = new DeploymentTracker.Options(requireHealthy, deadline);
+        boolean quiet = false;
+        new StackConvergence(deployer.control(), deployer.clock(), deployer.session(), waitOptions)
+                .await(project.name(), goals, quiet);
+        return goals.keySet();
+    }
+
+    /** Starts the services, streams their logs until the services exit, and returns the command's exit status. */
+    public Outcome upAttached(Project project, AttachedProject.Options attachOptions) throws InterruptedException {
+        Project prepared = prepare(project);
+        Instant startTime = deployer.clock().instant();
+        List<StackChange> changes = deploy(prepared);
+        return new AttachedProject(deployer, project.name(), changes, startTime, attachOptions)
+                .run(options.forceRecreate());
+    }
+
+    private Project prepare(Project project) throws InterruptedException {
+        Map<String, Service> services = new LinkedHashMap<>(project.services());
+        if (options.noBuild()) {
+            services.replaceAll((name, service) -> service.withoutBuild());
+        }
+        return deployer.prepare(project.withServices(services), options.pullPolicy());
+    }
+
+    private List<StackChange> deploy(Project prepared) {
+        return deployer.deploy(prepared.name(), toStackSpec(prepared), options.removeOrphans());
+    }
+
+    private static StackSpec toStackSpec(Project project) {
+        return StackSpecs.of(project, StackSpecs.services(project));
+    }
+}

@@ -1,0 +1,145 @@
+package org.skep.compose.projects;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.skep.api.command.Session;
+import org.skep.control.Control;
+import org.skep.control.status.Goal;
+import org.skep.control.status.TaskStatuses;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Task;
+import org.skep.shell.commands.ConflictRetry;
+import org.skep.shell.commands.progress.DownNodes;
+import org.skep.shell.commands.progress.StackConvergence;
+import org.skep.shell.commands.service.Requesters;
+
+/**
+ * Starts and stops services by changing their replica count. A stopped service has zero replicas and the
+ * {@code resting} flag in its spec. The flag keeps the service's containers, so that the service's next tasks reuse the
+ * containers.
+ */
+record ServiceStartStop(Control control, InstantSource clock, Session session) {
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    /** Starts a service that is stopped or has exited. */
+    Service start(Service service) {
+        return hasLiveTasks(service) ? service : update(service, this::startedSpec);
+    }
+
+    /** Replaces the service's containers. */
+    Service recreate(Service service) {
+        return update(service, this::startedSpec);
+    }
+
+    Service stop(Service service) {
+        return update(
+                service,
+                current -> hasZeroReplicas(current)
+                        ? current.getSpec()
+                        : withReplicas(current, 0, current.getSpec().getTask().getForceUpdate()));
+    }
+
+    /** @return false if a service is still running after the timeout */
+    boolean awaitStopped(List<Service> services, Duration timeout) throws InterruptedException {
+        Instant deadline = clock.instant().plus(timeout);
+        while (services.stream().anyMatch(this::hasLiveTasks)) {
+            if (!clock.instant().isBefore(deadline)) {
+                return false;
+            }
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+        return true;
+    }
+
+    /** Waits until none of these services has a running task, and warns about tasks on nodes that are down. */
+    void awaitStopped(List<Service> services) throws InterruptedException {
+        while (services.stream().anyMatch(this::hasLiveTasks)) {
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+        DownNodes down = new DownNodes(control);
+        for (Service service : services) {
+            List<Task> tasksOnDownNodes = control.tasks().allOfService(service.getId()).stream()
+                    .filter(task -> TaskStatuses.isLive(task) && down.contains(task.getNodeId()))
+                    .toList();
+            down.warn(tasksOnDownNodes, session);
+        }
+    }
+
+    /** Waits until all of these services run or have completed. As with {@code compose up -d}, they need not be healthy. */
+    void awaitStarted(String project, List<Service> services) throws InterruptedException {
+        Map<String, Goal> goals = new LinkedHashMap<>();
+        services.forEach(service -> goals.put(service.getId(), Goal.RUNNING));
+        boolean quiet = false;
+        new StackConvergence(control, clock, session, ProjectDeployer.UNTIL_RUNNING).await(project, goals, quiet);
+    }
+
+    private Service update(Service service, Function<Service, ServiceSpec> newSpec) {
+        return ConflictRetry.run(() -> {
+            Service current = control.services().get(service.getId());
+            ServiceSpec spec = newSpec.apply(current);
+            return spec.equals(current.getSpec())
+                    ? current
+                    : control.services()
+                            .update(
+                                    current.getId(),
+                                    current.getMeta().getVersion().getIndex(),
+                                    spec,
+                                    Requesters.of(session));
+        });
+    }
+
+    /**
+     * Returns the spec that starts the service: restores the replica count from before the stop, and increments the
+     * force-update counter to get new tasks. A service that was scaled to zero, rather than stopped, is left unchanged.
+     */
+    private ServiceSpec startedSpec(Service current) {
+        if (hasZeroReplicas(current) && !current.getSpec().getReplicated().getResting()) {
+            return current.getSpec();
+        }
+        long replicas = current.getSpec().getReplicated().getReplicas();
+        return withReplicas(
+                current,
+                replicas > 0 ? replicas : replicasBeforeStop(current),
+                current.getSpec().getTask().getForceUpdate() + 1);
+    }
+
+    /**
+     * Returns the replica count from before the service was stopped. Older Skep versions did not record that count, so
+     * fall back to the service's history.
+     */
+    private long replicasBeforeStop(Service current) {
+        if (current.getReplicasBeforeStop() > 0) {
+            return current.getReplicasBeforeStop();
+        }
+        return control.services().history(current.getId()).stream()
+                .map(revision -> revision.getSpec().getReplicated().getReplicas())
+                .filter(replicas -> replicas > 0)
+                .findFirst()
+                .orElse(1L);
+    }
+
+    private static boolean hasZeroReplicas(Service current) {
+        return current.getSpec().hasReplicated()
+                && current.getSpec().getReplicated().getReplicas() == 0;
+    }
+
+    private static ServiceSpec withReplicas(Service current, long replicas, long forceUpdate) {
+        ServiceSpec.Builder changed = current.getSpec().toBuilder();
+        changed.getReplicatedBuilder().setReplicas(replicas).setResting(replicas == 0);
+        changed.getTaskBuilder().setForceUpdate(forceUpdate);
+        return changed.build();
+    }
+
+    boolean hasLiveTasks(Service service) {
+        DownNodes down = new DownNodes(control);
+        return control.tasks().allOfService(service.getId()).stream()
+                .anyMatch(task -> TaskStatuses.isLive(task) && !down.contains(task.getNodeId()));
+    }
+}

@@ -1,0 +1,52 @@
+package org.skep.compose.projects.commands;
+
+import java.time.InstantSource;
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.compose.projects.ComposeProjects;
+import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code compose start}: starts services that were stopped or have exited. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("compose start")
+@Needs(Permission.MANAGE_SERVICES)
+@Command(name = "start", description = "Start services that were stopped or have exited")
+public final class ComposeStart implements ShellCommand {
+
+    @Mixin
+    private ComposeProjectOptions project = new ComposeProjectOptions();
+
+    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
+    private List<String> services = List.of();
+
+    private final Control control;
+    private final InstantSource clock;
+
+    @Activate
+    public ComposeStart(@Reference Control control) {
+        this(control, InstantSource.system());
+    }
+
+    ComposeStart(Control control, InstantSource clock) {
+        this.control = control;
+        this.clock = clock;
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        new ComposeProjects(control, clock, session).start(project.name(session), services);
+        return Outcome.done();
+    }
+}

@@ -1,0 +1,85 @@
+package org.skep.provisioning;
+
+import java.util.List;
+import java.util.Locale;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.api.node.NodeConfig;
+import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
+import org.skep.shell.commands.feature.SshOptions;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code node create}: installs Skep on Linux hosts over SSH and joins the hosts to the swarm. The command is
+ * idempotent, so a second run repairs a host.
+ */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("node create")
+@Needs(Permission.MANAGE_NODES)
+@Command(
+        name = "create",
+        description = "Install Skep on hosts over SSH and join them to the swarm; run it again to repair a host")
+public final class NodeCreate implements ShellCommand {
+
+    /** The values of {@code --runtime}. */
+    enum TaskRuntime {
+        DOCKER,
+        PROCESS
+    }
+
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "ssh://[USER@]HOST[:PORT]",
+            description = "Hosts to provision; the user must be root or have passwordless sudo")
+    private List<String> hosts;
+
+    @Mixin
+    private SshOptions ssh = new SshOptions();
+
+    @Option(names = "--manager", description = "Join the hosts as managers (default: as workers)")
+    private boolean manager;
+
+    @Option(
+            names = "--install",
+            description = "Install Java, a container engine and HAProxy from the host's repositories if missing")
+    private boolean install;
+
+    @Option(
+            names = "--runtime",
+            paramLabel = "RUNTIME",
+            description = "Task runtime on the hosts: ${COMPLETION-CANDIDATES} (default docker)")
+    private TaskRuntime runtime;
+
+    private final Control control;
+    private final NodeConfig nodeConfig;
+
+    @Activate
+    public NodeCreate(@Reference Control control, @Reference NodeConfig nodeConfig) {
+        this.control = control;
+        this.nodeConfig = nodeConfig;
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        List<SshAddress> addresses = hosts.stream().map(SshAddress::parse).toList();
+        String runtimeSetting = runtime == null ? "auto" : runtime.name().toLowerCase(Locale.ROOT);
+        NodeProvisioner provisioner = NodeProvisioner.create(control, manager, runtimeSetting, install);
+        return new ParallelRunner(SshKeys.createConnector(ssh, nodeConfig.stateDir(), session))
+                .runAll(addresses, address -> address, (host, address) -> {
+                    String nodeId = provisioner.provision(
+                            host, warning -> session.err().println("Warning: " + address.host() + ": " + warning));
+                    return Outcome.text(address.host() + " is node " + nodeId);
+                });
+    }
+}

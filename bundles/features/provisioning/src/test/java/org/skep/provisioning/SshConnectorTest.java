@@ -1,0 +1,74 @@
+package org.skep.provisioning;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.sshd.common.config.keys.KeyUtils;
+import org.apache.sshd.common.keyprovider.KeyPairProvider;
+import org.apache.sshd.server.SshServer;
+import org.apache.sshd.server.auth.pubkey.RejectAllPublickeyAuthenticator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.skep.shell.commands.testing.FakeSession;
+import org.skep.shell.keys.JdkEd25519;
+
+/** The host is an SSH server in this JVM that has two types of host key and rejects every login. */
+@Timeout(60)
+class SshConnectorTest {
+
+    static {
+        // SSHD lists its key types once for the JVM, and later tests need Ed25519.
+        JdkEd25519.install();
+    }
+
+    @TempDir
+    private Path temp;
+
+    private final SshServer server = SshServer.setUpDefaultServer();
+    private KeyPair preferredKey;
+    private KeyPair otherKey;
+
+    @BeforeEach
+    void start() throws Exception {
+        preferredKey = KeyPairGenerator.getInstance("EC").generateKeyPair();
+        otherKey = KeyPairGenerator.getInstance("RSA").generateKeyPair();
+        server.setHost("127.0.0.1");
+        server.setKeyPairProvider(KeyPairProvider.wrap(preferredKey, otherKey));
+        server.setPublickeyAuthenticator(RejectAllPublickeyAuthenticator.INSTANCE);
+        server.start();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        server.close();
+    }
+
+    private void connect(String hostKey) throws InterruptedException {
+        new SshConnector(
+                        temp.resolve("known_hosts"),
+                        hostKey,
+                        Optional.empty(),
+                        List.of(preferredKey),
+                        new FakeSession())
+                .connect(new SshAddress("root", "127.0.0.1", server.getPort()));
+    }
+
+    @Test
+    void failedLoginIsNotReportedAsKeyMismatch() {
+        assertThatThrownBy(() -> connect(KeyUtils.getFingerPrint(otherKey.getPublic())))
+                .hasMessageContaining("cannot log in");
+    }
+
+    @Test
+    void rejectsHostWithoutExpectedKey() {
+        assertThatThrownBy(() -> connect("SHA256:another")).hasMessageContaining("not the expected key");
+    }
+}

@@ -1,2 +1,0 @@
-/** Installs Skep on hosts over SSH, and uninstalls it: {@code node create} and {@code node rm --wipe}. */
-package org.skep.shell.commands.provision;
