@@ -92,9 +92,13 @@ class ArchitectureIT {
 
         assertThat(imported)
                 .as("Skep packages that %s imports", bundle)
-                .allMatch(name -> ALLOWED_IMPORTS.get(bundle).stream()
-                        .anyMatch(allowed ->
-                                name.equals("org.skep." + allowed) || name.startsWith("org.skep." + allowed + ".")));
+                .allMatch(name -> ALLOWED_IMPORTS.get(bundle).stream().anyMatch(allowed -> isAllowedBy(name, allowed)));
+    }
+
+    /** The rule {@code control} covers only the client side. */
+    private static boolean isAllowedBy(String name, String rule) {
+        return (name + ".").startsWith("org.skep." + rule + ".")
+                && !(rule.equals("control") && name.startsWith("org.skep.control.server"));
     }
 
     @ParameterizedTest
@@ -125,6 +129,21 @@ class ArchitectureIT {
     void pluginImportsOnlyThePublicApi(Path jar) {
         assertThat(BundleManifests.imports(jar))
                 .allMatch(name -> name.matches("(org\\.skep\\.api|picocli|org\\.slf4j|org\\.osgi|javax?)(\\..+)?"));
+    }
+
+    /** Otherwise a manager that is starting or stopping would report the bundle's methods as stopped. */
+    @Test
+    void providersOfControlMethodsStartBeforeTheNodeBecomesAManager() {
+        Path node = skepBundles()
+                .filter(jar -> BundleManifests.symbolicName(jar).equals("org.skep.node"))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(skepBundles())
+                .filteredOn(
+                        jar -> BundleManifests.header(jar, "Provide-Capability").contains(".ControlMethods"))
+                .isNotEmpty()
+                .allSatisfy(jar -> assertThat(jar.getParent()).isLessThan(node.getParent()));
     }
 
     @Test

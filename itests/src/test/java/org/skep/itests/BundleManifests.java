@@ -66,7 +66,7 @@ public final class BundleManifests {
         }
     }
 
-    private static String header(Path jar, String name) {
+    static String header(Path jar, String name) {
         try (JarFile file = new JarFile(jar.toFile())) {
             String value = file.getManifest().getMainAttributes().getValue(name);
             return value == null ? "" : value;

@@ -10,8 +10,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
-import org.skep.control.server.LocalControl;
 import org.skep.control.server.authz.CallAuthorization;
+import org.skep.control.server.endpoint.LocalControl;
 import org.skep.protocol.access.CallerIdentity;
 
 /** Sends the identity of a user with every call. */

@@ -32,7 +32,7 @@ import org.skep.control.VolumeBackups;
 import org.skep.control.Volumes;
 import org.skep.control.access.Principal;
 import org.skep.control.extension.LeaderCalls;
-import org.skep.control.server.LocalControl;
+import org.skep.control.server.endpoint.LocalControl;
 import org.skep.control.server.event.ExecEvents;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.ListRequest;

@@ -7,7 +7,7 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
-import org.skep.control.server.LocalControl;
+import org.skep.control.server.endpoint.LocalControl;
 
 /**
  * Rejects requests that use a feature that some manager does not support. The calling manager does the check, because

@@ -8,8 +8,8 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.UUID;
-import org.skep.control.server.ControlGrpcService;
-import org.skep.control.server.LocalControl;
+import org.skep.control.server.endpoint.ControlGrpcService;
+import org.skep.control.server.endpoint.LocalControl;
 
 /** Serves this manager's Control API on an in-process channel, which passes messages and errors without serializing. */
 final class InProcessControlChannel implements AutoCloseable {

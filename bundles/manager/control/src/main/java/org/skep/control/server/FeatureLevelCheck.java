@@ -23,7 +23,7 @@ public record FeatureLevelCheck(View view) {
      * Rejects a request that sets a field whose {@code since} option names a feature level that the swarm does not
      * support yet.
      */
-    void check(Message request) {
+    public void check(Message request) {
         // KNOWN is the highest feature level that this version of Skep supports.
         if (level() >= FeatureLevel.KNOWN) {
             return;

@@ -3,23 +3,23 @@ package org.skep.control.server;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.Done;
 import org.skep.rpc.ProposedId;
 
-/** Builds the gRPC service definition of the Control API. Each operations class registers its own methods. */
+/** The handlers of some methods of the Control API. */
 public final class MethodBindings {
 
-    private final ServerServiceDefinition.Builder builder =
-            ServerServiceDefinition.builder(ControlGrpc.getServiceDescriptor());
+    private final Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
 
     public <Q, A> void addUnary(MethodDescriptor<Q, A> method, Function<Q, A> handler) {
-        builder.addMethod(method, unary(handler));
+        add(method, unary(handler));
     }
 
     /**
@@ -29,7 +29,7 @@ public final class MethodBindings {
      *     response is lost
      */
     public <Q, A> void addCreate(MethodDescriptor<Q, A> method, Function<Q, A> handler) {
-        builder.addMethod(method, ProposedId.toldTo(unary(handler)));
+        add(method, ProposedId.toldTo(unary(handler)));
     }
 
     private static <Q, A> ServerCallHandler<Q, A> unary(Function<Q, A> handler) {
@@ -51,22 +51,26 @@ public final class MethodBindings {
      */
     public <Q, T extends MessageLite, P> void addList(
             MethodDescriptor<Q, P> method, Function<Q, List<T>> handler, Function<List<T>, P> toChunk) {
-        builder.addMethod(
+        add(
                 method,
                 ServerCalls.asyncServerStreamingCall((request, responses) ->
                         ChunkedResponse.send(responses, () -> handler.apply(request), toChunk)));
     }
 
-    <Q, A> void addServerStream(MethodDescriptor<Q, A> method, ServerCalls.ServerStreamingMethod<Q, A> handler) {
-        builder.addMethod(method, ServerCalls.asyncServerStreamingCall(handler));
+    public <Q, A> void addServerStream(MethodDescriptor<Q, A> method, ServerCalls.ServerStreamingMethod<Q, A> handler) {
+        add(method, ServerCalls.asyncServerStreamingCall(handler));
     }
 
-    <Q, A> void addBidiStream(MethodDescriptor<Q, A> method, ServerCalls.BidiStreamingMethod<Q, A> handler) {
-        builder.addMethod(method, ServerCalls.asyncBidiStreamingCall(handler));
+    public <Q, A> void addBidiStream(MethodDescriptor<Q, A> method, ServerCalls.BidiStreamingMethod<Q, A> handler) {
+        add(method, ServerCalls.asyncBidiStreamingCall(handler));
     }
 
-    /** @throws IllegalStateException if a method of the service is not bound */
-    ServerServiceDefinition definition() {
-        return builder.build();
+    private <Q, A> void add(MethodDescriptor<Q, A> method, ServerCallHandler<Q, A> handler) {
+        handlers.put(method.getFullMethodName(), handler);
+    }
+
+    @SuppressWarnings("unchecked") // add() stores only a handler of the method's types.
+    public <Q, A> Optional<ServerCallHandler<Q, A>> find(MethodDescriptor<Q, A> method) {
+        return Optional.ofNullable((ServerCallHandler<Q, A>) handlers.get(method.getFullMethodName()));
     }
 }

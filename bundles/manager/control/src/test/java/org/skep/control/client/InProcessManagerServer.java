@@ -8,8 +8,8 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.UUID;
-import org.skep.control.server.ControlGrpcService;
-import org.skep.control.server.LocalControl;
+import org.skep.control.server.endpoint.ControlGrpcService;
+import org.skep.control.server.endpoint.LocalControl;
 
 /** Serves one manager's Control API to other managers over an in-process channel. */
 final class InProcessManagerServer implements AutoCloseable {

@@ -1,9 +1,11 @@
 package org.skep.control.server;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.skep.api.node.SwarmMembership;
 import org.skep.control.extension.ExtensionRegistry;
+import org.skep.control.server.authz.UserOperations;
 import org.skep.control.server.cluster.BackupOperations;
 import org.skep.control.server.cluster.ClusterOperations;
 import org.skep.control.server.cluster.ImageOperations;
@@ -12,6 +14,7 @@ import org.skep.control.server.cluster.RegistryOperations;
 import org.skep.control.server.cluster.UpgradeOperations;
 import org.skep.control.server.content.ConfigOperations;
 import org.skep.control.server.content.SecretOperations;
+import org.skep.control.server.endpoint.LocalControl;
 import org.skep.control.server.event.EventRecorder;
 import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.control.server.extension.ExtensionOperations;
@@ -23,8 +26,11 @@ import org.skep.control.server.service.RebalanceOperations;
 import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.ServiceWatches;
 import org.skep.control.server.service.TaskOperations;
+import org.skep.control.server.stack.MigrationOperations;
 import org.skep.control.server.stack.StackOperations;
 import org.skep.control.server.volume.VolumeOperations;
+import org.skep.control.server.volume.backup.BackupTargetOperations;
+import org.skep.control.server.volume.backup.VolumeBackupOperations;
 import org.skep.protocol.session.LogBroker;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Consensus;
@@ -44,38 +50,11 @@ public final class LocalControlFixture {
     private final TaskAccessOperations taskAccess = new TaskAccessOperations(access, events, TIMEOUT);
     private final ManagerDriverRegistry drivers = new ManagerDriverRegistry();
     private final ExtensionRegistry extensions = new ExtensionRegistry();
+    private final PluginOperations plugins = new PluginOperations(access);
+    private final UpgradeOperations upgrades = new UpgradeOperations(access);
+    private final MethodDispatcher methods = new MethodDispatcher(access);
     private final LocalControl control = new LocalControl(
-            new ServiceOperations(access, new PlacementStrategyRegistry(), drivers),
-            new StackOperations(
-                    access,
-                    new NetworkOperations(access, drivers),
-                    new VolumeOperations(access, drivers, taskAccess),
-                    new PlacementStrategyRegistry(),
-                    drivers),
-            changes,
-            new TaskOperations(access),
-            new NodeOperations(access),
-            new NetworkOperations(access, drivers),
-            new VolumeOperations(access, drivers, taskAccess),
-            new ConfigOperations(access),
-            new SecretOperations(access),
-            new PluginOperations(access),
-            new UpgradeOperations(access),
-            new RegistryOperations(access),
-            new ImageOperations(access),
-            logs,
-            taskAccess,
-            new ClusterOperations(access),
-            new RebalanceOperations(access),
-            events,
-            new BackupOperations(
-                    access,
-                    new NetworkOperations(access, drivers),
-                    new VolumeOperations(access, drivers, taskAccess),
-                    new PlacementStrategyRegistry(),
-                    drivers),
-            new ExtensionOperations(access, extensions, new PlacementStrategyRegistry(), drivers),
-            access);
+            methods, changes, plugins, upgrades, new ImageOperations(access), logs, taskAccess, events, access);
 
     public LocalControlFixture(SwarmMembership membership, Store store, Consensus consensus) {
         access.bindMembership(membership);
@@ -86,10 +65,45 @@ public final class LocalControlFixture {
         changes.bindStore(store);
         events.bindStore(store);
         events.bindConsensus(consensus);
+        PlacementStrategyRegistry strategies = new PlacementStrategyRegistry();
+        NetworkOperations networks = new NetworkOperations(access, drivers);
+        VolumeOperations volumes = new VolumeOperations(access, drivers, taskAccess);
+        StackOperations stacks = new StackOperations(access, networks, volumes, strategies, drivers);
+        List.of(
+                        new ServiceOperations(access, strategies, drivers),
+                        stacks,
+                        new MigrationOperations(access, taskAccess, stacks),
+                        new TaskOperations(access),
+                        new NodeOperations(access),
+                        networks,
+                        volumes,
+                        new ConfigOperations(access),
+                        new SecretOperations(access),
+                        plugins,
+                        upgrades,
+                        new RegistryOperations(access),
+                        taskAccess,
+                        new ClusterOperations(access),
+                        new RebalanceOperations(access),
+                        events,
+                        new BackupOperations(access, networks, volumes, strategies, drivers),
+                        new ExtensionOperations(access, extensions, strategies, drivers),
+                        new BackupTargetOperations(access),
+                        new VolumeBackupOperations(access, taskAccess),
+                        new UserOperations(access, taskAccess))
+                .forEach(methods::bindProvider);
     }
 
     public LocalControl control() {
         return control;
+    }
+
+    public MethodDispatcher methods() {
+        return methods;
+    }
+
+    public TaskAccessOperations taskAccess() {
+        return taskAccess;
     }
 
     public ManagerStore store() {

@@ -7,10 +7,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.node.ApiCertificates;
 import org.skep.control.access.UserRules;
 import org.skep.control.server.ControlErrors;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ErrorValues;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
@@ -36,7 +40,9 @@ import org.skep.protocol.reach.ReachRequest;
 import org.skep.store.View;
 
 /** Serves the Control API call that changes swarm users, and distributes the change to the nodes. */
-public record UserOperations(ManagerStore store, TaskAccessOperations taskAccess, Clock clock) {
+@Component
+public record UserOperations(ManagerStore store, TaskAccessOperations taskAccess, Clock clock)
+        implements ControlMethods {
 
     /**
      * Limits the size of all users and keys, because they are part of the cluster object and are sent to every node in
@@ -46,6 +52,12 @@ public record UserOperations(ManagerStore store, TaskAccessOperations taskAccess
 
     private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(10);
 
+    @Activate
+    public UserOperations(@Reference ManagerStore store, @Reference TaskAccessOperations taskAccess) {
+        this(store, taskAccess, Clock.systemUTC());
+    }
+
+    @Override
     public void register(MethodBindings api) {
         api.addUnary(ControlGrpc.getChangeUserMethod(), this::change);
     }

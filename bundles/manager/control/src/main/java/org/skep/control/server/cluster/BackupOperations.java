@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.api.swarm.RestoreOptOut;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
@@ -50,8 +51,8 @@ import org.skep.store.Transaction;
 import org.skep.store.View;
 
 /** Exports the cluster state for backups and restores objects from a backup. */
-@Component(service = BackupOperations.class)
-public final class BackupOperations {
+@Component
+public final class BackupOperations implements ControlMethods {
 
     private final ManagerStore store;
     private final NetworkOperations networks;
@@ -72,6 +73,7 @@ public final class BackupOperations {
                 strategies, new RoutingMeshValidator(drivers), new VolumeMountValidator(drivers), Clock.systemUTC());
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addList(
                 ControlGrpc.getListObjectsMethod(),

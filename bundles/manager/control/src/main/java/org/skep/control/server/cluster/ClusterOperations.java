@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.ControlErrors;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.pki.JoinToken;
@@ -40,8 +41,8 @@ import org.skep.store.Quorum;
 import org.skep.store.View;
 
 /** Serves the Control API calls for swarm settings, join tokens, the unlock key, the root CA and manager status. */
-@Component(service = ClusterOperations.class)
-public final class ClusterOperations {
+@Component
+public final class ClusterOperations implements ControlMethods {
 
     private final ManagerStore store;
     private final Clock clock;
@@ -56,6 +57,7 @@ public final class ClusterOperations {
         this.clock = clock;
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addUnary(ControlGrpc.getGetClusterMethod(), call -> get());
         api.addUnary(

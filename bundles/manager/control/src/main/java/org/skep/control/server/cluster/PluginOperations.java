@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.support.DynamicReference;
@@ -27,8 +28,8 @@ import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.store.View;
 
 /** Serves the Control API calls for plug-ins, which are stored as a list in the cluster object. */
-@Component(service = PluginOperations.class)
-public final class PluginOperations {
+@Component(service = {PluginOperations.class, ControlMethods.class})
+public final class PluginOperations implements ControlMethods {
 
     private static final int MAX_DESCRIPTION_LENGTH = 200;
 
@@ -58,6 +59,7 @@ public final class PluginOperations {
         files.unbind(service);
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addUnary(ControlGrpc.getListPluginsMethod(), call -> PluginList.newBuilder()
                 .addAllPlugins(list(store.view()))

@@ -7,6 +7,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ErrorValues;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
@@ -19,8 +20,8 @@ import org.skep.protocol.control.ControlGrpc;
 import org.skep.store.Kind;
 
 /** Serves the Control API calls that store and remove registry credentials. */
-@Component(service = RegistryOperations.class)
-public final class RegistryOperations {
+@Component
+public final class RegistryOperations implements ControlMethods {
 
     private final ManagerStore store;
 
@@ -29,6 +30,7 @@ public final class RegistryOperations {
         this.store = store;
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addAction(ControlGrpc.getLoginMethod(), call -> login(call.getRegistry(), call.getCredentials()));
         api.addAction(ControlGrpc.getLogoutMethod(), call -> logout(call.getRegistry()));

@@ -14,6 +14,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.node.SkepVersions;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.support.DynamicReference;
@@ -33,8 +34,8 @@ import org.skep.rpc.Download;
 import org.skep.store.View;
 
 /** Stores release archives and serves the Control API call that starts an upgrade or a rollback. */
-@Component(service = UpgradeOperations.class)
-public final class UpgradeOperations {
+@Component(service = {UpgradeOperations.class, ControlMethods.class})
+public final class UpgradeOperations implements ControlMethods {
 
     private final ManagerStore store;
     private final Clock clock;
@@ -72,6 +73,7 @@ public final class UpgradeOperations {
         versions.unbind(service);
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addUnary(
                 ControlGrpc.getBeginUpgradeMethod(),

@@ -4,6 +4,7 @@ import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.protocol.Config;
@@ -17,8 +18,8 @@ import org.skep.protocol.control.RelabelRequest;
 import org.skep.protocol.control.UpdateContentRequest;
 
 /** Serves the Control API calls for configs. */
-@Component(service = ConfigOperations.class)
-public final class ConfigOperations {
+@Component
+public final class ConfigOperations implements ControlMethods {
 
     private final ContentOperations<Config> store;
 
@@ -27,6 +28,7 @@ public final class ConfigOperations {
         this.store = new ContentOperations<>(ContentKind.CONFIG, store);
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addList(ControlGrpc.getListConfigsMethod(), call -> list(), part -> ConfigList.newBuilder()
                 .addAllConfigs(part)

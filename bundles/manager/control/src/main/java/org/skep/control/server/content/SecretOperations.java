@@ -5,6 +5,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.control.server.ControlErrors;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.protocol.Secret;
@@ -18,8 +19,8 @@ import org.skep.protocol.control.SecretList;
 import org.skep.protocol.control.UpdateContentRequest;
 
 /** Serves the Control API calls for secrets. Responses never include the data. */
-@Component(service = SecretOperations.class)
-public final class SecretOperations {
+@Component
+public final class SecretOperations implements ControlMethods {
 
     private final ContentOperations<Secret> store;
 
@@ -28,6 +29,7 @@ public final class SecretOperations {
         this.store = new ContentOperations<>(ContentKind.SECRET, store);
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addList(ControlGrpc.getListSecretsMethod(), call -> list(), part -> SecretList.newBuilder()
                 .addAllSecrets(part)

@@ -17,6 +17,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.control.Events;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.support.ConsensusTracker;
@@ -33,8 +34,10 @@ import org.skep.store.Store;
  * Records events for changes to this manager's copy of the state and to the status of the managers. Recording starts as
  * soon as the store is available.
  */
-@Component(service = EventRecorder.class, immediate = true)
-public final class EventRecorder implements Events {
+@Component(
+        service = {EventRecorder.class, ControlMethods.class},
+        immediate = true)
+public final class EventRecorder implements Events, ControlMethods {
 
     private static final Duration BIND_TIMEOUT = Duration.ofSeconds(2);
 
@@ -136,6 +139,7 @@ public final class EventRecorder implements Events {
         return recording;
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addList(ControlGrpc.getListEventsMethod(), call -> storeEvents(), EventRecorder::toList);
     }

@@ -18,6 +18,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.TaskAccess;
 import org.skep.control.access.Permission;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.authz.CallAuthorization;
@@ -53,8 +54,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves exec, stats, top and network checks by sending requests to nodes through this manager's broker. */
-@Component(service = TaskAccessOperations.class)
-public final class TaskAccessOperations {
+@Component(service = {TaskAccessOperations.class, ControlMethods.class})
+public final class TaskAccessOperations implements ControlMethods {
 
     /** Usage is polled repeatedly, so slow nodes are omitted instead of delaying the result. */
     private static final Duration USAGE_TIMEOUT = Duration.ofSeconds(3);
@@ -91,6 +92,7 @@ public final class TaskAccessOperations {
         }
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addUnary(ControlGrpc.getGetUsageMethod(), call -> UsageList.newBuilder()
                 .addAllTasks(usage(call.getTaskIdsList()))

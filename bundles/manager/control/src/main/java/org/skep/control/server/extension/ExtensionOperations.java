@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.control.access.PluginChangeListener;
 import org.skep.control.extension.Committer;
 import org.skep.control.extension.ExtensionRegistry;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
@@ -34,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves the Control API calls for the transactions, controllers and settings of plug-ins. */
-@Component(service = ExtensionOperations.class)
-public final class ExtensionOperations {
+@Component(service = {ExtensionOperations.class, ControlMethods.class})
+public final class ExtensionOperations implements ControlMethods {
 
     private static final Logger LOG = LoggerFactory.getLogger(ExtensionOperations.class);
     private static final String BUILT_IN_PREFIX = "org.skep.";
@@ -81,6 +82,7 @@ public final class ExtensionOperations {
         return committer;
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addUnary(ControlGrpc.getGetStateIndexMethod(), request -> index(store.view()));
         api.addUnary(ControlGrpc.getCommitPluginTransactionMethod(), this::commit);

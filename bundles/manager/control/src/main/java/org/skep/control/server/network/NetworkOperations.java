@@ -10,6 +10,7 @@ import org.skep.api.network.NetworkDriver;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.control.NetworkDescriptions;
 import org.skep.control.server.ControlErrors;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.ManagerDriverRegistry;
@@ -27,8 +28,8 @@ import org.skep.store.Kind;
 import org.skep.store.Transaction;
 
 /** Serves the Control API calls for networks. */
-@Component(service = NetworkOperations.class)
-public final class NetworkOperations {
+@Component(service = {NetworkOperations.class, ControlMethods.class})
+public final class NetworkOperations implements ControlMethods {
 
     private final ManagerStore store;
     private final ManagerDriverRegistry drivers;
@@ -39,6 +40,7 @@ public final class NetworkOperations {
         this.drivers = drivers;
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addList(ControlGrpc.getListNetworksMethod(), call -> list(), part -> NetworkList.newBuilder()
                 .addAllNetworks(part)

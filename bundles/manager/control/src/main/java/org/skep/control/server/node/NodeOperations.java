@@ -18,6 +18,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.SkepException;
 import org.skep.control.RoleObstacles;
 import org.skep.control.server.ControlErrors;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.ReferenceResolver;
@@ -37,14 +38,14 @@ import org.skep.store.volume.DrainRules;
 
 /** Serves the Control API calls for nodes. */
 @Component(
-        service = NodeOperations.class,
+        service = ControlMethods.class,
         reference =
                 @Reference(
                         name = "contents",
                         service = ManagerContent.class,
                         cardinality = ReferenceCardinality.MULTIPLE,
                         policy = ReferencePolicy.DYNAMIC))
-public final class NodeOperations {
+public final class NodeOperations implements ControlMethods {
 
     private static final String SELF = "self";
 
@@ -90,6 +91,7 @@ public final class NodeOperations {
         obstacles.unbind(service);
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addList(ControlGrpc.getListNodesMethod(), call -> list(), part -> NodeList.newBuilder()
                 .addAllNodes(part)

@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.SkepException;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.protocol.Relocation;
@@ -21,8 +22,8 @@ import org.skep.store.Transaction;
 import org.skep.store.View;
 
 /** Gets a rebalancing plan from the scheduler and marks the tasks to move. The orchestrator then moves them. */
-@Component(service = RebalanceOperations.class)
-public final class RebalanceOperations {
+@Component
+public final class RebalanceOperations implements ControlMethods {
 
     /** A larger transaction would not fit in one Raft log entry. */
     private static final int MAX_MOVES_PER_TRANSACTION = 500;
@@ -44,6 +45,7 @@ public final class RebalanceOperations {
         rebalancer.compareAndSet(service, null);
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addList(
                 ControlGrpc.getRebalanceMethod(),

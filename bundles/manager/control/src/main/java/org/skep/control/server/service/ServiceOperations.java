@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.control.Services;
 import org.skep.control.server.ControlErrors;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
@@ -35,8 +36,8 @@ import org.skep.store.Revisions;
 import org.skep.store.View;
 
 /** Serves the Control API calls for services. */
-@Component(service = ServiceOperations.class)
-public final class ServiceOperations {
+@Component
+public final class ServiceOperations implements ControlMethods {
 
     private final ManagerStore store;
     private final ServiceWriter serviceWriter;
@@ -81,6 +82,7 @@ public final class ServiceOperations {
         return new ServiceOperations(store, strategies, drivers, clock);
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addList(ControlGrpc.getListServicesMethod(), call -> list(), part -> ServiceList.newBuilder()
                 .addAllServices(part)

@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.ReferenceResolver;
@@ -20,8 +21,8 @@ import org.skep.protocol.control.TaskList;
 import org.skep.store.View;
 
 /** Serves the Control API calls for tasks. */
-@Component(service = TaskOperations.class)
-public final class TaskOperations {
+@Component
+public final class TaskOperations implements ControlMethods {
 
     private final ManagerStore store;
 
@@ -30,6 +31,7 @@ public final class TaskOperations {
         this.store = store;
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addList(
                 ControlGrpc.getListTasksMethod(),

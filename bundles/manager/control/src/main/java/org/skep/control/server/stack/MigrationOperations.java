@@ -3,8 +3,12 @@ package org.skep.control.server.stack;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.control.server.ControlErrors;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeFanOut;
@@ -27,8 +31,21 @@ import org.skep.protocol.volume.VolumeReport;
 import org.skep.store.View;
 
 /** Serves the Control API calls of {@code swarm migrate}. */
-public record MigrationOperations(ManagerStore store, TaskAccessOperations taskAccess, StackOperations stacks) {
+@Component
+public record MigrationOperations(ManagerStore store, TaskAccessOperations taskAccess, StackOperations stacks)
+        implements ControlMethods {
 
+    @Activate
+    public MigrationOperations(
+            @Reference ManagerStore store,
+            @Reference TaskAccessOperations taskAccess,
+            @Reference StackOperations stacks) {
+        this.store = store;
+        this.taskAccess = taskAccess;
+        this.stacks = stacks;
+    }
+
+    @Override
     public void register(MethodBindings api) {
         api.addUnary(ControlGrpc.getGetMigrationMethod(), call -> journal());
         api.addUnary(ControlGrpc.getWriteMigrationMethod(), call -> MigrationProblems.newBuilder()

@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.control.Stacks;
 import org.skep.control.server.ControlErrors;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
@@ -43,8 +44,8 @@ import org.skep.store.Transaction;
 import org.skep.store.View;
 
 /** Serves the Control API calls for stacks. */
-@Component(service = StackOperations.class)
-public final class StackOperations {
+@Component(service = {StackOperations.class, ControlMethods.class})
+public final class StackOperations implements ControlMethods {
 
     private final ManagerStore store;
     private final NetworkOperations networks;
@@ -78,6 +79,7 @@ public final class StackOperations {
                 strategies, new RoutingMeshValidator(drivers), new VolumeMountValidator(drivers), Clock.systemUTC());
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addList(
                 ControlGrpc.getDeployStackMethod(),

@@ -12,6 +12,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Volumes;
 import org.skep.control.server.ControlErrors;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
@@ -51,8 +52,8 @@ import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
 
 /** Serves the Control API calls for volumes. This node's drivers are used only to validate options. */
-@Component(service = VolumeOperations.class)
-public final class VolumeOperations {
+@Component(service = {VolumeOperations.class, ControlMethods.class})
+public final class VolumeOperations implements ControlMethods {
 
     public static final String DEFAULT_DRIVER = "local";
 
@@ -70,6 +71,7 @@ public final class VolumeOperations {
         this.taskAccess = taskAccess;
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addList(ControlGrpc.getListVolumesMethod(), call -> list(), part -> VolumeList.newBuilder()
                 .addAllVolumes(part)

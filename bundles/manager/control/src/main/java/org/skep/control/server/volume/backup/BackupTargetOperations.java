@@ -5,9 +5,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.ControlErrors;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ErrorValues;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
@@ -30,13 +34,20 @@ import org.skep.store.Kind;
 import org.skep.store.View;
 
 /** Serves the Control API calls for backup targets. */
-public record BackupTargetOperations(ManagerStore store) {
+@Component
+public record BackupTargetOperations(ManagerStore store) implements ControlMethods {
     private static final int MAX_TARGET_BYTES = 64 * 1024;
     private static final Pattern REPOSITORY = Pattern.compile("(/|sftp:[^-\\p{Cntrl}]|s3:[^\\p{Cntrl}])[^\\p{Cntrl}]*");
     private static final Pattern URL_WITH_PASSWORD = Pattern.compile("^s3:[^@]*@|^sftp://[^/@]*:[^/@]*@");
     private static final Pattern OPTION = Pattern.compile("[a-z0-9]+\\.[a-z0-9-]+");
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*=[^\\x00]*");
 
+    @Activate
+    public BackupTargetOperations(@Reference ManagerStore store) {
+        this.store = store;
+    }
+
+    @Override
     public void register(MethodBindings api) {
         api.addList(ControlGrpc.getListBackupTargetsMethod(), call -> list(), part -> BackupTargetList.newBuilder()
                 .addAllTargets(part)

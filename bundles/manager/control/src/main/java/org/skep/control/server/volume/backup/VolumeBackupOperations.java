@@ -6,9 +6,13 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.access.Permission;
+import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ErrorValues;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
@@ -41,7 +45,8 @@ import org.skep.store.volume.VolumeLease;
  * Serves the Control API calls for backups and restores. These calls only queue a run; {@link BackupReconciler} starts
  * the run.
  */
-public final class VolumeBackupOperations {
+@Component
+public final class VolumeBackupOperations implements ControlMethods {
     /** Longer than the time that a node waits for a repository, so that the node's error is reported. */
     private static final Duration LIST_TIMEOUT = Duration.ofSeconds(50);
 
@@ -61,6 +66,12 @@ public final class VolumeBackupOperations {
         this.clock = clock;
     }
 
+    @Activate
+    public VolumeBackupOperations(@Reference ManagerStore store, @Reference TaskAccessOperations taskAccess) {
+        this(store, taskAccess, Clock.systemUTC());
+    }
+
+    @Override
     public void register(MethodBindings api) {
         api.addAction(ControlGrpc.getSetVolumeBackupPolicyMethod(), this::setPolicy);
         api.addUnary(ControlGrpc.getBackUpVolumeMethod(), call -> backUp(call.getReference(), call.getPolicy()));

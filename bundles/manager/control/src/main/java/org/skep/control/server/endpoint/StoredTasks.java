@@ -1,4 +1,4 @@
-package org.skep.control.server;
+package org.skep.control.server.endpoint;
 
 import java.util.Collection;
 import org.skep.control.LocalTasks;

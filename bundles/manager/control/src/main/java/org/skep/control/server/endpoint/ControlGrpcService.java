@@ -1,7 +1,9 @@
-package org.skep.control.server;
+package org.skep.control.server.endpoint;
 
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import org.osgi.service.component.annotations.Activate;
@@ -9,6 +11,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
+import org.skep.control.server.MethodBindings;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.exec.ExecSessions;
 import org.skep.control.server.log.LogStreams;
@@ -44,11 +47,17 @@ public final class ControlGrpcService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         MethodBindings methods = new MethodBindings();
-        control.register(methods);
+
         methods.addServerStream(
                 ControlGrpc.getReadLogsMethod(),
                 (request, responses) -> logs.start(request, (ServerCallStreamObserver<ReadLogsMessage>) responses));
         methods.addBidiStream(ControlGrpc.getExecMethod(), execs::begin);
-        return ServerInterceptors.intercept(methods.definition(), new CallAuthorization.Interceptor());
+        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(ControlGrpc.getServiceDescriptor());
+        ControlGrpc.getServiceDescriptor().getMethods().forEach(method -> service.addMethod(define(method, methods)));
+        return ServerInterceptors.intercept(service.build(), new CallAuthorization.Interceptor());
+    }
+
+    private <Q, A> ServerMethodDefinition<Q, A> define(MethodDescriptor<Q, A> method, MethodBindings streams) {
+        return ServerMethodDefinition.create(method, streams.find(method).orElse(control.methods()::startCall));
     }
 }
