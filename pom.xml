@@ -44,6 +44,7 @@
     <module>bundles/interfaces/docker-api</module>
     <module>bundles/interfaces/dashboard</module>
     <module>bundles/interfaces/metrics</module>
+    <module>bundles/features/plugin-host</module>
     <module>bundles/features/images</module>
     <module>bundles/features/jobs</module>
     <module>bundles/features/alerts</module>
@@ -224,6 +225,11 @@
       </dependency>
       <dependency>
         <groupId>org.skep</groupId>
+        <artifactId>org.skep.plugin.host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
         <artifactId>org.skep.images</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -337,6 +343,13 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.store</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.control</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>

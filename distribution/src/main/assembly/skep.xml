@@ -122,6 +122,7 @@
         <include>org.skep:org.skep.scheduler</include>
         <include>org.skep:org.skep.orchestrator</include>
         <include>org.skep:org.skep.dispatcher</include>
+        <include>org.skep:org.skep.plugin.host</include>
         <include>org.skep:org.skep.images</include>
       </includes>
     </dependencySet>

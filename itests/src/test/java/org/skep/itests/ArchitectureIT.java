@@ -32,6 +32,7 @@ class ArchitectureIT {
             Map.entry("org.skep.images", Set.of("protocol", "api", "store", "rpc", "http")),
             Map.entry("org.skep.pki", Set.of("protocol", "api", "store", "rpc")),
             Map.entry("org.skep.control", Set.of("protocol", "api", "store", "files", "pki", "rpc", "template")),
+            Map.entry("org.skep.plugin.host", Set.of("protocol", "api", "store", "control", "control.server")),
             Map.entry("org.skep.allocator", Set.of("protocol", "api", "store")),
             Map.entry("org.skep.scheduler", Set.of("protocol", "api", "store")),
             Map.entry("org.skep.orchestrator", Set.of("protocol", "api", "store")),

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class ImageReplicator implements Reconciler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ImageReplicator.class);
-    private static final String RESOURCE_PREFIX = "org.skep.images/";
+    static final String RESOURCE_PREFIX = "org.skep.images/";
     private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(15);
     private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(5);
 

@@ -3,6 +3,7 @@ package org.skep.images.internal;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -11,10 +12,12 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.runtime.RegistryCredentials;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.images.SwarmImages;
+import org.skep.store.ManagerContent;
+import org.skep.store.Store;
 
 /** Implements {@link SwarmImages} with the components that run while this node is a manager. */
-@Component(service = SwarmImages.class)
-public final class LocalSwarmImages implements SwarmImages {
+@Component
+public final class LocalSwarmImages implements SwarmImages, ManagerContent {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile ManagerImages manager;
@@ -22,10 +25,29 @@ public final class LocalSwarmImages implements SwarmImages {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile NodeRegistry registry;
 
-    private ManagerImageStore store() {
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile Store state;
+
+    private ManagerImages manager() {
         return Optional.ofNullable(manager)
-                .orElseThrow(RegistryErrors::notAManager)
-                .store();
+                .orElseThrow(() -> state == null ? RegistryErrors.notAManager() : RegistryErrors.noPluginHost());
+    }
+
+    private ManagerImageStore store() {
+        return manager().store();
+    }
+
+    /** Fails while the image store is stopped, because a demotion would otherwise delete images without a check. */
+    @Override
+    public List<String> findLastCopies(String nodeId, Set<String> remaining) throws InterruptedException {
+        Store current = state;
+        return current != null
+                        && current.view()
+                                .pluginResources()
+                                .withIdPrefix(ImageReplicator.RESOURCE_PREFIX)
+                                .isEmpty()
+                ? List.of()
+                : manager().findLastCopies(nodeId, remaining);
     }
 
     @Override
@@ -56,7 +78,8 @@ public final class LocalSwarmImages implements SwarmImages {
     @Override
     public RegistryCredentials credentials(BooleanSupplier isValid) {
         NodeRegistry current = registry;
-        if (current == null || manager == null) {
+        manager();
+        if (current == null) {
             throw RegistryErrors.notAManager();
         }
         return current.userCredentials(isValid);

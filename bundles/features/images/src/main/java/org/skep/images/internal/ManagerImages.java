@@ -17,7 +17,6 @@ import org.skep.api.swarm.Swarm;
 import org.skep.protocol.Node;
 import org.skep.rpc.Connections;
 import org.skep.store.Kind;
-import org.skep.store.ManagerContent;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Loop;
@@ -25,11 +24,9 @@ import org.skep.store.loop.Loops;
 import org.skep.store.loop.StoreLoop;
 
 /** Runs the image store of a manager, with the directory {@code images/} in the state directory. */
-@Component(
-        service = {ManagerImages.class, ManagerContent.class},
-        immediate = true)
+@Component(service = ManagerImages.class, immediate = true)
 @SatisfyingConditionTarget("(osgi.condition.id=skep.manager)")
-public final class ManagerImages implements ManagerContent {
+public final class ManagerImages {
 
     private final Store state;
     private final Loop loop;
@@ -87,8 +84,7 @@ public final class ManagerImages implements ManagerContent {
         uploads.close();
     }
 
-    @Override
-    public List<String> findLastCopies(String nodeId, Set<String> remaining) throws InterruptedException {
+    List<String> findLastCopies(String nodeId, Set<String> remaining) throws InterruptedException {
         return lastCopies.find(nodeId, remaining);
     }
 

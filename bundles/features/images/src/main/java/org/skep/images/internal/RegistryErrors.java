@@ -48,6 +48,13 @@ final class RegistryErrors {
                 ErrorCodes.NOT_A_MANAGER, "this node is not a running manager", "manage images on a manager");
     }
 
+    static SkepException noPluginHost() {
+        return SkepException.state(
+                ErrorCodes.BUNDLE_STOPPED,
+                "cannot access the stored images: the bundle org.skep.plugin.host is not running on this manager",
+                "run \"bundle start org.skep.plugin.host\"");
+    }
+
     /** Returns the digest. Digests become file names, so every digest from a client or a node must pass this check. */
     static String checkDigest(String digest) {
         if (!SwarmImageName.isDigest(digest)) {

@@ -74,4 +74,8 @@ public record FeatureLevelCheck(View view) {
     private int level() {
         return view.cluster().map(Cluster::getFeatureLevel).orElse(FeatureLevel.KNOWN);
     }
+
+    public void requireExtensions() {
+        require(FeatureLevel.EXTENSIONS, "resources and settings of plug-ins");
+    }
 }

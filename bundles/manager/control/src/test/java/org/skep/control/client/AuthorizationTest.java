@@ -10,17 +10,13 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,17 +27,11 @@ import org.skep.api.command.Role;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
 import org.skep.control.TaskAccess;
-import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
 import org.skep.control.server.authz.CallAuthorization;
-import org.skep.protocol.Annotations;
-import org.skep.protocol.Cluster;
 import org.skep.protocol.Driver;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Mount;
-import org.skep.protocol.Network;
-import org.skep.protocol.NetworkSpec;
-import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PortConfig;
@@ -60,13 +50,10 @@ import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserChangeResult;
 import org.skep.protocol.access.UserRole;
 import org.skep.protocol.control.UpdateVolumeRequest;
-import org.skep.protocol.extension.PluginTransaction;
-import org.skep.protocol.extension.PluginWrite;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
 import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.FromNode;
-import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.SnapshotDeletion;
@@ -76,137 +63,7 @@ import org.skep.protocol.volume.SnapshotSelection;
  * Tests the leader's authorization of calls that come directly through another manager, without a shell or API
  * endpoint.
  */
-@Timeout(60)
-class AuthorizationTest {
-
-    private static final Requester BY = Requester.getDefaultInstance();
-    private static final Driver BIND = Driver.newBuilder()
-            .setName("local")
-            .putAllOptions(Map.of("type", "none", "o", "bind", "device", "/etc"))
-            .build();
-
-    private final InMemoryManagers managers = new InMemoryManagers("a", "b");
-    private final FakeNodes nodes = new FakeNodes();
-    private final Control control = managers.get("b").control;
-
-    private interface Call {
-        void make(Control control) throws InterruptedException;
-    }
-
-    @BeforeEach
-    void start() {
-        managers.electLeader("a");
-        managers.get("a").local.broker(nodes);
-        for (Role role : Role.values()) {
-            control.users()
-                    .change(UserChange.newBuilder()
-                            .setName(name(role))
-                            .setAdd(SwarmUser.newBuilder().setRole(UserRules.stored(role)))
-                            .build());
-        }
-        managers.store().write(tx -> {
-            for (String driver : List.of("host", "macvlan")) {
-                tx.create(Network.newBuilder()
-                        .setId(driver + "-id")
-                        .setSpec(NetworkSpec.newBuilder()
-                                .setAnnotations(named(driver))
-                                .setDriverConfig(Driver.newBuilder().setName(driver)))
-                        .build());
-            }
-        });
-        control.volumes()
-                .create(VolumeSpec.newBuilder()
-                        .setAnnotations(named("etc"))
-                        .setDriver(BIND)
-                        .build());
-    }
-
-    @AfterEach
-    void stop() {
-        managers.close();
-    }
-
-    private static String name(Role role) {
-        return role.name().toLowerCase(Locale.ROOT);
-    }
-
-    private static Annotations named(String name) {
-        return Annotations.newBuilder().setName(name).build();
-    }
-
-    private static ServiceSpec spec(Consumer<TaskSpec.Builder> change) {
-        ServiceSpec.Builder spec = ServiceSpec.newBuilder().setAnnotations(named("web"));
-        spec.getReplicatedBuilder().setReplicas(1);
-        spec.getTaskBuilder().getContainerBuilder().setImage("nginx:1");
-        change.accept(spec.getTaskBuilder());
-        return spec.build();
-    }
-
-    private static Consumer<TaskSpec.Builder> mount(Mount.Type type, String source) {
-        return task -> task.getContainerBuilder()
-                .addMountsBuilder()
-                .setType(type)
-                .setSource(source)
-                .setTarget("/data");
-    }
-
-    private static Consumer<TaskSpec.Builder> volume(String source, Map<String, String> options) {
-        return mount(Mount.Type.VOLUME, source).andThen(task -> task.getContainerBuilder()
-                .getMountsBuilder(0)
-                .getVolumeOptionsBuilder()
-                .getDriverConfigBuilder()
-                .setName("local")
-                .putAllOptions(options));
-    }
-
-    private static void privilegedStep(TaskSpec.Builder task) {
-        task.addPreStartBuilder().addCommand("migrate").setPrivileged(true);
-    }
-
-    private static void privileged(TaskSpec.Builder task) {
-        task.getContainerBuilder().getHostBuilder().setPrivileged(true);
-    }
-
-    private void changeCluster(Consumer<Cluster.Builder> change) {
-        managers.store().write(tx -> {
-            Cluster.Builder cluster = tx.cluster().orElseThrow().toBuilder();
-            change.accept(cluster);
-            tx.update(cluster.build());
-        });
-    }
-
-    private void changeNode(String id, Consumer<Node.Builder> change) {
-        managers.store().write(tx -> {
-            Node.Builder node = tx.nodes().get(id).orElseThrow().toBuilder();
-            change.accept(node);
-            tx.update(node.build());
-        });
-    }
-
-    private void restrict(boolean restricted) {
-        changeCluster(cluster -> cluster.getSpecBuilder().setRestrictOperators(restricted));
-    }
-
-    /** @return the error code; empty for success */
-    private String outcome(Role role, Call call) throws InterruptedException {
-        long before = managers.store().view().index();
-        try {
-            new Principal(name(role), () -> role).run(() -> {
-                call.make(control);
-                return null;
-            });
-            return "";
-        } catch (SkepException e) {
-            assertThat(managers.store().view().index())
-                    .as("a refused call changes nothing")
-                    .isEqualTo(before);
-            return e.code();
-        }
-    }
-
-    private static Arguments row(String name, Role needed, Call call) {
-        return arguments(name, needed, call);
-    }
+class AuthorizationTest extends AuthorizationTestBase {
 
     static Stream<Arguments> calls() {
         return Stream.of(
@@ -246,11 +103,7 @@ class AuthorizationTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("calls")
     void requiresRoleForEachCall(String name, Role needed, Call call) throws InterruptedException {
-        for (Role role : Role.values()) {
-            assertThat(outcome(role, call).equals("FORBIDDEN"))
-                    .as("%s refused for %s", name, role)
-                    .isEqualTo(!role.includes(needed));
-        }
+        assertRequiresRole(name, needed, call);
     }
 
     @Test
@@ -290,8 +143,8 @@ class AuthorizationTest {
                         volume("nfs", Map.of("type", "nfs", "device", ":/x", "o", "addr=files"))),
                 access("dropped capabilities", true, true, task -> task.getContainerBuilder()
                         .addCapabilityDrop("ALL")),
-                access("privileges", false, false, AuthorizationTest::privileged),
-                access("privileged step", false, false, AuthorizationTest::privilegedStep),
+                access("privileges", false, false, AuthorizationTestBase::privileged),
+                access("privileged step", false, false, AuthorizationTestBase::privilegedStep),
                 access("a bind mount", true, false, mount(Mount.Type.BIND, "/etc")),
                 access("the API socket", true, false, mount(Mount.Type.BIND, "/var/run/docker.sock")),
                 access("an admin's bind volume", true, false, mount(Mount.Type.VOLUME, "etc")),
@@ -384,7 +237,7 @@ class AuthorizationTest {
                         .build())
                 .getId();
         Consumer<TaskSpec.Builder> access =
-                kind.equals("restricted") ? mount(Mount.Type.BIND, "/etc") : AuthorizationTest::privileged;
+                kind.equals("restricted") ? mount(Mount.Type.BIND, "/etc") : AuthorizationTestBase::privileged;
         ServiceSpec spec = spec(access.andThen(task -> task.getContainerBuilder()
                 .addSecretsBuilder()
                 .setSecretId(secret)
@@ -431,16 +284,8 @@ class AuthorizationTest {
         assertThat(outcome(Role.ADMIN, AuthorizationTest::rollBack)).isEmpty();
     }
 
-    private static ServiceSpec other(Consumer<TaskSpec.Builder> task) {
-        return spec(task).toBuilder().setAnnotations(named("other")).build();
-    }
-
     private static UpdateVolumeRequest.Builder updateOfCode() {
         return UpdateVolumeRequest.newBuilder().setReference("code");
-    }
-
-    private static Arguments action(String name, Call call) {
-        return arguments(name, call);
     }
 
     static Stream<Arguments> indirectChanges() {
@@ -488,34 +333,10 @@ class AuthorizationTest {
                                 .setPublishMode(PortConfig.PublishMode.HOST))));
     }
 
-    private ServiceSpec givenPrivilegedServiceWithVolumes() {
-        managers.store()
-                .write(tx -> tx.create(Network.newBuilder()
-                        .setId("ingress-id")
-                        .setSpec(NetworkSpec.newBuilder()
-                                .setAnnotations(named("ingress"))
-                                .setIngress(true))
-                        .build()));
-        ServiceSpec spec = spec(mount(Mount.Type.VOLUME, "code")
-                .andThen(AuthorizationTest::privileged)
-                .andThen(task -> task.getContainerBuilder()
-                        .addMountsBuilder()
-                        .setType(Mount.Type.VOLUME)
-                        .setSource("{{.Service.Name}}-{{.Task.Slot}}")
-                        .setTarget("/slot")));
-        control.services().create(spec, BY);
-        return spec;
-    }
-
     @ParameterizedTest(name = "{0}")
     @MethodSource("indirectChanges")
     void restrictedOperatorCannotAffectPrivilegedService(String name, Call call) throws InterruptedException {
-        givenPrivilegedServiceWithVolumes();
-
-        restrict(true);
-        assertThat(outcome(Role.OPERATOR, call)).isEqualTo("FORBIDDEN");
-        restrict(false);
-        assertThat(outcome(Role.OPERATOR, call)).isNotEqualTo("FORBIDDEN");
+        assertProtectsPrivilegedService(call);
     }
 
     /** A prune skips only the volumes that are in use, and fails for other errors. */
@@ -574,19 +395,8 @@ class AuthorizationTest {
                 .isEqualTo("FORBIDDEN");
     }
 
-    private static void startRun(Control control) {
-        PluginWrite.StartRun.Builder start = PluginWrite.StartRun.newBuilder()
-                .setServiceId(control.services().get("web").getId());
-        ((ControlClient) control)
-                .commit(PluginTransaction.newBuilder()
-                        .setOwner("org.example")
-                        .addWrites(PluginWrite.newBuilder().setStartRun(start))
-                        .build());
-    }
-
     static Stream<Arguments> jobRuns() {
         Call again = control -> update(control, web -> {});
-        Call start = AuthorizationTest::startRun;
         Call schedule =
                 control -> update(control, web -> web.getAnnotationsBuilder().putLabels("skep.schedule", "@hourly"));
         Call ordinary =
@@ -595,7 +405,6 @@ class AuthorizationTest {
                 control -> update(control, web -> web.getReplicatedJobBuilder().setTotalCompletions(9));
         return Stream.of(
                 arguments("run again", false, again),
-                arguments("start a run", true, start),
                 arguments("add a schedule", true, schedule),
                 arguments("make the job an ordinary job", true, ordinary),
                 arguments("add completions", true, scale));
@@ -605,14 +414,7 @@ class AuthorizationTest {
     @MethodSource("jobRuns")
     void restrictedOperatorCannotRunPrivilegedJob(String name, boolean onDemand, Call call)
             throws InterruptedException {
-        ServiceSpec.Builder job = spec(AuthorizationTest::privileged).toBuilder();
-        job.getReplicatedJobBuilder().setMaxConcurrent(1).setTotalCompletions(1);
-        job.getAnnotationsBuilder().putLabels("skep.on-demand", Boolean.toString(onDemand));
-        control.services().create(job.build(), BY);
-
-        restrict(true);
-        assertThat(outcome(Role.OPERATOR, call)).isEqualTo("FORBIDDEN");
-        assertThat(outcome(Role.ADMIN, call)).isEmpty();
+        assertProtectsPrivilegedJob(onDemand, call);
     }
 
     /** As a leader below feature level 2. */

@@ -29,7 +29,7 @@ import org.skep.store.Consensus;
 import org.skep.store.testing.TestStore;
 
 /** In-memory managers that share one store and call each other. */
-final class InMemoryManagers implements AutoCloseable {
+public final class InMemoryManagers implements AutoCloseable {
 
     /** Longer than an election takes on a busy machine. */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
@@ -40,13 +40,13 @@ final class InMemoryManagers implements AutoCloseable {
     private final RpcThreads threads = new RpcThreads();
 
     /** One of the managers. */
-    final class ManagerNode {
+    public final class ManagerNode {
         final String id;
         final FakeConsensus consensus;
-        final LocalControlFixture local;
+        public final LocalControlFixture local;
         final SwarmMembership membership;
         final LocalNodeInfo node = new LocalNodeInfo();
-        final ControlClient control;
+        public final ControlClient control;
         private final LeaderTracker leaders = new LeaderTracker(threads);
         private InProcessManagerServer server;
 
@@ -111,7 +111,7 @@ final class InMemoryManagers implements AutoCloseable {
         }
     }
 
-    InMemoryManagers(String... ids) {
+    public InMemoryManagers(String... ids) {
         this(LEADER_TIMEOUT, ids);
     }
 
@@ -135,16 +135,16 @@ final class InMemoryManagers implements AutoCloseable {
         names.forEach(id -> all.put(id, new ManagerNode(id, names)));
     }
 
-    ManagerNode get(String id) {
+    public ManagerNode get(String id) {
         return all.get(id);
     }
 
-    TestStore store() {
+    public TestStore store() {
         return store;
     }
 
     /** Makes all managers agree on the leader. */
-    void electLeader(String leader) {
+    public void electLeader(String leader) {
         new ArrayList<>(all.values()).forEach(one -> setKnownLeader(one.id, Optional.of(leader)));
     }
 

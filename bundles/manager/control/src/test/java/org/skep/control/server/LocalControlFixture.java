@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.skep.api.node.SwarmMembership;
-import org.skep.control.extension.ExtensionRegistry;
 import org.skep.control.server.authz.UserOperations;
 import org.skep.control.server.cluster.BackupOperations;
 import org.skep.control.server.cluster.ClusterOperations;
@@ -17,7 +16,6 @@ import org.skep.control.server.content.SecretOperations;
 import org.skep.control.server.endpoint.LocalControl;
 import org.skep.control.server.event.EventRecorder;
 import org.skep.control.server.exec.TaskAccessOperations;
-import org.skep.control.server.extension.ExtensionOperations;
 import org.skep.control.server.log.LogOperations;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.node.NodeOperations;
@@ -49,7 +47,6 @@ public final class LocalControlFixture {
     private final EventRecorder events = new EventRecorder(access);
     private final TaskAccessOperations taskAccess = new TaskAccessOperations(access, events, TIMEOUT);
     private final ManagerDriverRegistry drivers = new ManagerDriverRegistry();
-    private final ExtensionRegistry extensions = new ExtensionRegistry();
     private final PluginOperations plugins = new PluginOperations(access);
     private final UpgradeOperations upgrades = new UpgradeOperations(access);
     private final MethodDispatcher methods = new MethodDispatcher(access);
@@ -87,7 +84,6 @@ public final class LocalControlFixture {
                         new RebalanceOperations(access),
                         events,
                         new BackupOperations(access, networks, volumes, strategies, drivers),
-                        new ExtensionOperations(access, extensions, strategies, drivers),
                         new BackupTargetOperations(access),
                         new VolumeBackupOperations(access, taskAccess),
                         new UserOperations(access, taskAccess))
@@ -110,8 +106,8 @@ public final class LocalControlFixture {
         return access;
     }
 
-    public ExtensionRegistry extensions() {
-        return extensions;
+    public ManagerDriverRegistry drivers() {
+        return drivers;
     }
 
     /** Enables writes. */

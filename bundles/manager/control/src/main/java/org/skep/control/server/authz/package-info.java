@@ -1,2 +1,7 @@
 /** Manages swarm users and authorizes Control API calls. */
+@Version("0.1.0")
+@Export(attribute = "x-internal:=true")
 package org.skep.control.server.authz;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

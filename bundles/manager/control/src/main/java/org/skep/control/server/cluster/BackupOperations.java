@@ -14,13 +14,13 @@ import org.skep.api.SkepException;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.api.swarm.RestoreOptOut;
 import org.skep.control.server.ControlMethods;
+import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.StoredContent;
-import org.skep.control.server.extension.PluginCommitter;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.network.RoutingMeshValidator;
 import org.skep.control.server.service.PlacementStrategyRegistry;
@@ -139,7 +139,7 @@ public final class BackupOperations implements ControlMethods {
             if (!PluginResources.isEvents(resource)
                     && (PluginResources.isReserved(resource) || !optedOut.contains(resource.getOwner()))
                     && tx.pluginResources().get(resource.getId()).isEmpty()) {
-                PluginCommitter.requireFeatureLevel(tx);
+                new FeatureLevelCheck(tx).requireExtensions();
                 tx.create(resource);
                 changes.add(StackChange.newBuilder()
                         .setAction(StackChange.Action.CREATE)

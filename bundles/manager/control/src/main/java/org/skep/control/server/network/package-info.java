@@ -1,2 +1,7 @@
 /** Creates, validates, checks and removes networks. */
+@Version("0.1.0")
+@Export(attribute = "x-internal:=true")
 package org.skep.control.server.network;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

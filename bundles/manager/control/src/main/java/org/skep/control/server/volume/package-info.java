@@ -1,2 +1,7 @@
 /** Creates and removes volumes. */
+@Version("0.1.0")
+@Export(attribute = "x-internal:=true")
 package org.skep.control.server.volume;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -1,0 +1,149 @@
+package org.skep.plugin.host;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.skep.api.swarm.BackupInfo;
+import org.skep.api.swarm.ManagerHealth;
+import org.skep.api.swarm.NodeInfo;
+import org.skep.api.swarm.Resource;
+import org.skep.api.swarm.ResourceType;
+import org.skep.api.swarm.SecretValue;
+import org.skep.api.swarm.ServiceInfo;
+import org.skep.api.swarm.Setting;
+import org.skep.api.swarm.SwarmView;
+import org.skep.api.swarm.TaskInfo;
+import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
+import org.skep.protocol.Cluster;
+import org.skep.protocol.Names;
+import org.skep.protocol.Secret;
+import org.skep.protocol.Service;
+import org.skep.protocol.extension.PluginResource;
+import org.skep.protocol.extension.PluginResources;
+import org.skep.store.Capacity;
+import org.skep.store.Quorum;
+import org.skep.store.View;
+import org.skep.store.volume.DrainRules;
+
+/** Presents a state of the store to one plug-in. Objects are converted when the plug-in reads them. */
+class PluginView implements SwarmView {
+
+    final String owner;
+    final View view;
+    private final Quorum quorum;
+    private final Instant now;
+
+    PluginView(String owner, View view, SwarmContext context) {
+        this.owner = owner;
+        this.view = view;
+        this.quorum = context.quorum();
+        this.now = context.clock().instant();
+    }
+
+    @Override
+    public String id() {
+        return view.cluster().map(Cluster::getId).orElse("");
+    }
+
+    @Override
+    public List<ServiceInfo> services() {
+        return view.services().all().stream()
+                .sorted(Comparator.comparing(Names::of))
+                .map(this::toServiceInfo)
+                .toList();
+    }
+
+    @Override
+    public Optional<ServiceInfo> service(String idOrName) {
+        return findService(idOrName).map(this::toServiceInfo);
+    }
+
+    Optional<Service> findService(String idOrName) {
+        return view.services().get(idOrName).or(() -> view.services().named(idOrName));
+    }
+
+    private ServiceInfo toServiceInfo(Service service) {
+        return new StoredServiceInfo(service, view, now);
+    }
+
+    @Override
+    public List<TaskInfo> tasks(String serviceId) {
+        return view.tasks().ofService(serviceId).stream()
+                .<TaskInfo>map(StoredTaskInfo::new)
+                .toList();
+    }
+
+    @Override
+    public List<NodeInfo> nodes() {
+        return view.nodes().all().stream()
+                .<NodeInfo>map(StoredNodeInfo::new)
+                .sorted(Comparator.comparing(NodeInfo::hostname))
+                .toList();
+    }
+
+    @Override
+    public Optional<NodeInfo> node(String id) {
+        return view.nodes().get(id).map(StoredNodeInfo::new);
+    }
+
+    @Override
+    public ManagerHealth managers() {
+        Capacity capacity = view.capacity();
+        return new ManagerHealth(
+                quorum.voters(), quorum.reachable(), quorum.mayFail(), capacity.used(), capacity.limit());
+    }
+
+    @Override
+    public Map<String, String> drainFailures(String nodeId) {
+        return new DrainRules(view)
+                .failedVolumes(nodeId).stream()
+                        .collect(Collectors.toUnmodifiableMap(
+                                Names::of, volume -> volume.getMove().getError()));
+    }
+
+    @Override
+    public List<BackupInfo> backups() {
+        return BackupInfos.of(view);
+    }
+
+    @Override
+    public Optional<SecretValue> secret(String name) {
+        ContentReader<Secret> secrets = new ContentReader<>(ContentKind.SECRET, view);
+        return secrets.firstVersions()
+                .named(name)
+                .map(first -> new SecretValue(secrets.newest(first).data().toStringUtf8()));
+    }
+
+    @Override
+    public <T extends Record> List<Resource<T>> resources(ResourceType<T> type) {
+        return listResources(PluginResources.prefix(owner, type.kind())).stream()
+                .map(resource -> PluginResources.decode(resource, type))
+                .toList();
+    }
+
+    List<PluginResource> listResources(String prefix) {
+        return view.pluginResources().withIdPrefix(prefix);
+    }
+
+    @Override
+    public <T extends Record> Optional<Resource<T>> resource(ResourceType<T> type, String name) {
+        return findResource(PluginResources.id(owner, type.kind(), name))
+                .map(resource -> PluginResources.decode(resource, type));
+    }
+
+    Optional<PluginResource> findResource(String id) {
+        return view.pluginResources().get(id);
+    }
+
+    @Override
+    public String setting(Setting setting) {
+        return findResource(PluginResources.id(owner, PluginResources.SETTING, setting.name()))
+                .map(PluginResource::getValue)
+                .map(value -> value.hasSecret() ? value.getSecret() : value.getText())
+                .orElse(setting.defaultValue());
+    }
+}

@@ -1,0 +1,107 @@
+package org.skep.plugin.host;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.skep.api.swarm.RunInfo;
+import org.skep.api.swarm.ServiceDefinition;
+import org.skep.api.swarm.ServiceInfo;
+import org.skep.control.server.service.SpecDefinition;
+import org.skep.control.status.ServiceState;
+import org.skep.protocol.JobRun;
+import org.skep.protocol.Service;
+import org.skep.protocol.Times;
+import org.skep.protocol.UpdateHolds;
+import org.skep.store.View;
+
+/** Presents a service to plug-ins. */
+record StoredServiceInfo(Service service, View view, Instant now) implements ServiceInfo {
+
+    @Override
+    public String id() {
+        return service.getId();
+    }
+
+    @Override
+    public ServiceDefinition definition() {
+        return new SpecDefinition(service.getSpec());
+    }
+
+    @Override
+    public ServiceDefinition effectiveDefinition() {
+        return new SpecDefinition(UpdateHolds.effectiveSpec(service));
+    }
+
+    @Override
+    public Instant createdAt() {
+        return Times.instant(service.getMeta().getCreatedAt());
+    }
+
+    @Override
+    public long revision() {
+        return service.getRevision();
+    }
+
+    @Override
+    public Phase phase() {
+        return switch (serviceState().phase()) {
+            case CONVERGED -> Phase.CONVERGED;
+            case UNDER_WAY -> Phase.IN_PROGRESS;
+            case STUCK -> Phase.STUCK;
+        };
+    }
+
+    @Override
+    public String reason() {
+        return serviceState().reason();
+    }
+
+    private ServiceState serviceState() {
+        return ServiceState.of(service, view.tasks().ofService(id()), view.nodes()::get, now);
+    }
+
+    @Override
+    public UpdateState updateState() {
+        return switch (service.getUpdateStatus().getState()) {
+            case UPDATING, ROLLBACK_STARTED -> UpdateState.UPDATING;
+            case PAUSED, ROLLBACK_PAUSED -> UpdateState.PAUSED;
+            // Only an automatic rollback clears the previous specification.
+            case ROLLBACK_COMPLETED -> service.hasPreviousSpec() ? UpdateState.NONE : UpdateState.ROLLED_BACK;
+            default -> UpdateState.NONE;
+        };
+    }
+
+    @Override
+    public String updateMessage() {
+        return service.getUpdateStatus().getMessage();
+    }
+
+    @Override
+    public List<RunInfo> runs() {
+        return service.getJobStatus().getRunsList().stream()
+                .map(StoredServiceInfo::toRunInfo)
+                .toList();
+    }
+
+    private static RunInfo toRunInfo(JobRun run) {
+        RunInfo.State state =
+                switch (run.getState()) {
+                    case RUNNING -> RunInfo.State.RUNNING;
+                    case SUCCEEDED -> RunInfo.State.SUCCEEDED;
+                    case FAILED -> RunInfo.State.FAILED;
+                    case STOPPED, UNRECOGNIZED -> RunInfo.State.STOPPED;
+                };
+        return new RunInfo(
+                run.getNumber(),
+                run.getTrigger(),
+                state,
+                Times.instant(run.getStartedAt()),
+                run.hasFinishedAt() ? Optional.of(Times.instant(run.getFinishedAt())) : Optional.empty(),
+                run.getReason());
+    }
+
+    @Override
+    public String toString() {
+        return "service " + name();
+    }
+}

@@ -1,0 +1,16 @@
+package org.skep.control;
+
+import org.skep.protocol.extension.PluginTransaction;
+
+/** The calls to the leader that the transactions of plug-ins need. The calls act for the thread's principal. */
+public interface LeaderCalls {
+
+    /** Fails with {@code NOT_A_MANAGER} or {@code LOCKED} unless this node is an unlocked manager. */
+    void requireManager();
+
+    /** Returns an index that includes all acknowledged changes. */
+    long stateIndex();
+
+    /** Commits a transaction, and returns an index that includes the transaction. */
+    long commit(PluginTransaction transaction);
+}

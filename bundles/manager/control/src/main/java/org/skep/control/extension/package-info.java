@@ -1,2 +1,0 @@
-/** Implements the plug-in API of {@code org.skep.api.swarm}: views, transactions, watches and controllers. */
-package org.skep.control.extension;
