@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -18,6 +20,7 @@ import org.skep.ingress.route.IngressSettings;
 import org.skep.ingress.route.NodeProblem;
 import org.skep.ingress.route.ProxySettings;
 import org.skep.ingress.route.Route;
+import org.skep.ingress.route.RouteParser;
 import org.skep.ingress.route.RouteValidator;
 import org.skep.ingress.route.TargetProbe;
 import org.skep.ingress.status.RouteStatus;
@@ -43,6 +46,15 @@ public final class RouteExtension implements ServiceExtension {
     @Override
     public void validate(ServiceDefinition service, List<ServiceDefinition> others) {
         RouteValidator.check(service, others, swarm.localView());
+    }
+
+    @Override
+    public Set<Integer> taskPorts(ServiceDefinition service, ServiceOption option) {
+        return service.values(option).stream()
+                .map(RouteParser::parse)
+                .filter(route -> route.redirect().isEmpty())
+                .map(Route::port)
+                .collect(Collectors.toSet());
     }
 
     @Override

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.skep.compose.mapping.BuildKeys;
+import java.util.regex.Pattern;
 
 /**
  * The {@code build} section of a service. Strings are empty if the key is not set.
@@ -36,6 +36,8 @@ public record Build(
     /** The prefix of an additional context that is the image of another service. */
     public static final String SERVICE_CONTEXT = "service:";
 
+    private static final Pattern REMOTE_CONTEXT = Pattern.compile("(https?|git|ssh)://.*|git@.*|github\\.com/.*");
+
     /**
      * A top-level secret that a build uses.
      *
@@ -51,7 +53,7 @@ public record Build(
 
     /** Whether an additional context is a directory. */
     public static boolean isDirectory(String context) {
-        return !BuildKeys.isRemote(context) && !context.matches("[a-z-]+://.*") && !context.startsWith(SERVICE_CONTEXT);
+        return !isRemote(context) && !context.matches("[a-z-]+://.*") && !context.startsWith(SERVICE_CONTEXT);
     }
 
     /** Returns the settings that determine the image. Services with equal definitions share one build. */
@@ -76,6 +78,11 @@ public record Build(
 
     /** Whether the context is a URL instead of a directory. */
     public boolean remote() {
-        return BuildKeys.isRemote(context);
+        return isRemote(context);
+    }
+
+    /** Returns whether a build context is a URL rather than a directory. */
+    public static boolean isRemote(String context) {
+        return REMOTE_CONTEXT.matcher(context).matches();
     }
 }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.protocol.Endpoint;
 import org.skep.protocol.EndpointSpec;
-import org.skep.protocol.HttpRoutes;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.NetworkAttachmentConfig;
@@ -13,6 +12,7 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskPorts;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
@@ -121,7 +121,7 @@ final class TaskAllocator implements PendingAllocations.ObjectAllocator {
         }
         try {
             if (allocated.getEndpoint().getPortsList().stream().anyMatch(ServiceAllocator::isIngress)
-                    || !HttpRoutes.targetPorts(task).isEmpty()) {
+                    || !TaskPorts.of(task).isEmpty()) {
                 allocated.addNetworks(attach(tx, task, ingress(tx), NetworkAttachmentConfig.getDefaultInstance()));
             }
             for (NetworkAttachmentConfig config : task.getSpec().getNetworksList()) {

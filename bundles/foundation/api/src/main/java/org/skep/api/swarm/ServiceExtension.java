@@ -2,6 +2,7 @@ package org.skep.api.swarm;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Adds options and explanations to services. Register an implementation as a service. Methods must return within two
@@ -22,6 +23,15 @@ public interface ServiceExtension {
      * @throws org.skep.api.SkepException to reject the change
      */
     default void validate(ServiceDefinition service, List<ServiceDefinition> others) {}
+
+    /**
+     * Returns the TCP ports of the service's tasks that must be reachable from all nodes because of an option. Skep
+     * attaches such tasks to the ingress network, and replaces tasks that lack a port. The result must depend only on the
+     * option's value. Called on the leader, after {@link #validate}, and stored with the service.
+     */
+    default Set<Integer> taskPorts(ServiceDefinition service, ServiceOption option) {
+        return Set.of();
+    }
 
     /**
      * Returns the TCP ports that no service may start to publish, each with its user, such as {@code HTTP routes}.

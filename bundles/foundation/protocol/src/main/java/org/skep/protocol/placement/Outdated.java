@@ -2,11 +2,11 @@ package org.skep.protocol.placement;
 
 import java.util.Optional;
 import java.util.function.Function;
-import org.skep.protocol.HttpRoutes;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskPorts;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 
@@ -22,8 +22,7 @@ public final class Outdated {
      */
     public static boolean test(Task task, Service service, Function<String, Optional<Node>> nodes) {
         // Removing a route keeps the specification version, so tasks of one version can have different ports.
-        if (HttpRoutes.addsTargetPort(
-                task.getServiceAnnotations(), service.getSpec().getAnnotations())) {
+        if (TaskPorts.added(task.getServiceAnnotations(), service.getSpec().getAnnotations())) {
             return true;
         }
         if (task.hasSpecVersion() && task.getSpecVersion().equals(service.getSpecVersion())) {

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.skep.compose.Build;
 import org.skep.compose.schema.KeyTable;
 import org.skep.compose.schema.KeyValueParser;
@@ -24,8 +23,6 @@ import org.skep.compose.tree.YamlNode.Scalar;
 public final class BuildKeys {
 
     /** Matches a context that the builder downloads itself. */
-    private static final Pattern REMOTE_CONTEXT = Pattern.compile("(https?|git|ssh)://.*|git@.*|github\\.com/.*");
-
     private static final String USE_DOCKER_BUILD = "use `docker build`, and set `image`";
 
     /** The result needs the project's declarations, because a build can use top-level secrets. */
@@ -123,11 +120,6 @@ public final class BuildKeys {
 
     private BuildKeys() {}
 
-    /** Returns whether a build context is a URL rather than a directory. */
-    public static boolean isRemote(String context) {
-        return REMOTE_CONTEXT.matcher(context).matches();
-    }
-
     private static final class Draft {
         private String context = "";
         private String dockerfile = "";
@@ -146,7 +138,7 @@ public final class BuildKeys {
         private boolean pull;
 
         void context(String path, ValuePath where) {
-            context = isRemote(path) ? path : where.resolve(path).orElse("");
+            context = Build.isRemote(path) ? path : where.resolve(path).orElse("");
         }
 
         /** A path is relative to the Compose file that has the entry. */

@@ -12,7 +12,6 @@ import org.skep.api.network.Cidr;
 import org.skep.protocol.Assignment;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Endpoint;
-import org.skep.protocol.HttpRoutes;
 import org.skep.protocol.JoinedContainer;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
@@ -27,6 +26,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
+import org.skep.protocol.TaskPorts;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.network.Attached;
@@ -165,7 +165,7 @@ final class TopologyUpdates {
                 entry.addPorts(port);
             }
         }
-        if (entry.getPortsCount() > 0 || HttpRoutes.hasTargetPort(effective.getAnnotations())) {
+        if (entry.getPortsCount() > 0 || TaskPorts.any(effective.getAnnotations())) {
             view.networks().all().stream()
                     .filter(network -> network.getSpec().getIngress())
                     .forEach(network -> networks.putIfAbsent(network.getId(), Attached.newBuilder()));
@@ -218,7 +218,7 @@ final class TopologyUpdates {
                 .setName(TaskNames.full(task))
                 .setHostname(hostname(task, node))
                 .setNodeId(task.getNodeId())
-                .addAllRoutePorts(HttpRoutes.targetPorts(task))
+                .addAllRoutePorts(TaskPorts.of(task))
                 .addAllNameServers(task.getSpec().getContainer().getDnsConfig().getNameserversList())
                 .setServing(state == TaskState.RUNNING_VALUE
                         && !PreStartSteps.isStep(task)

@@ -2,10 +2,10 @@ package org.skep.orchestrator.plan;
 
 import java.util.Optional;
 import org.skep.protocol.ContainerSpec;
-import org.skep.protocol.HttpRoutes;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskOrBuilder;
+import org.skep.protocol.TaskPorts;
 import org.skep.protocol.TaskSpec;
 
 /**
@@ -22,8 +22,7 @@ final class ResumableContainer {
                 && TaskStates.hasEnded(previous)
                 && withoutForceUpdate(previous.getSpec()).equals(withoutForceUpdate(next.getSpec()))
                 && previous.getEndpoint().getSpec().equals(next.getEndpoint().getSpec())
-                && HttpRoutes.targetPorts(previous.getServiceAnnotations())
-                        .equals(HttpRoutes.targetPorts(next.getServiceAnnotations()))
+                && TaskPorts.of(previous.getServiceAnnotations()).equals(TaskPorts.of(next.getServiceAnnotations()))
                 && previous.getNetworksList().stream()
                         .noneMatch(attachment -> attachment.getNetwork().getSpansSwarm())
                 && !hasTaskScopedResources(previous.getSpec().getContainer());

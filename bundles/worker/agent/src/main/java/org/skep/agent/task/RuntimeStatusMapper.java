@@ -5,11 +5,11 @@ import org.skep.agent.task.TaskStateMachine.Outcome;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.TaskRuntimeStatus;
 import org.skep.protocol.ContainerStatus;
-import org.skep.protocol.HttpRoutes;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.PortStatus;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskPorts;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.worker.WorkerTask;
 
@@ -66,8 +66,7 @@ final class RuntimeStatusMapper {
     }
 
     private static boolean isIngressPort(Task task, PublishedPort port) {
-        if (port.protocol() == PublishedPort.Protocol.TCP
-                && HttpRoutes.targetPorts(task).contains(port.target())) {
+        if (port.protocol() == PublishedPort.Protocol.TCP && TaskPorts.of(task).contains(port.target())) {
             return true;
         }
         return task.getEndpoint().getPortsList().stream()

@@ -27,7 +27,6 @@ import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Driver;
 import org.skep.protocol.GenericResource;
 import org.skep.protocol.HealthConfig;
-import org.skep.protocol.HttpRoutes;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.PortConfig;
@@ -37,6 +36,7 @@ import org.skep.protocol.Resources;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
+import org.skep.protocol.TaskPorts;
 import org.skep.protocol.Times;
 import org.skep.protocol.worker.WorkerTask;
 
@@ -212,7 +212,7 @@ final class TaskDescriptionMapper {
         }
         if (record.getHostPorts()) {
             // HTTP routes also reach the task through host ports.
-            for (int target : HttpRoutes.targetPorts(record.getTask())) {
+            for (int target : TaskPorts.of(record.getTask())) {
                 if (ports.stream()
                         .noneMatch(port -> port.protocol() == PublishedPort.Protocol.TCP && port.target() == target)) {
                     ports.add(new PublishedPort(PublishedPort.Protocol.TCP, target, 0));

@@ -7,11 +7,11 @@ import org.skep.api.network.Cidr;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.control.server.ControlErrors;
 import org.skep.control.server.ErrorValues;
-import org.skep.protocol.HttpRoutes;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.TaskPorts;
 import org.skep.protocol.UpdateConfig;
 
 /** Validates the attachment of a service to a network. */
@@ -26,7 +26,7 @@ public final class NetworkAttachmentValidator {
         }
         String name = Names.of(network);
         boolean exclusive = name.equals(PredefinedNetworks.HOST) || name.equals(PredefinedNetworks.NONE);
-        if (exclusive && HttpRoutes.hasTargetPort(service.getAnnotations())) {
+        if (exclusive && TaskPorts.any(service.getAnnotations())) {
             throw invalid(
                     "a service on network " + name + " cannot have HTTP routes",
                     "remove the network, because routes use the ingress network");

@@ -3,7 +3,6 @@ package org.skep.control.server.network;
 import java.util.List;
 import java.util.function.Predicate;
 import org.skep.control.server.InUseCheck;
-import org.skep.protocol.HttpRoutes;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
@@ -11,6 +10,7 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
+import org.skep.protocol.TaskPorts;
 import org.skep.store.View;
 
 /** Finds the services, tasks and standalone containers that use a network. */
@@ -28,7 +28,7 @@ public record NetworkUsage(Network network, View view) {
     public boolean isUsedBy(ServiceSpec service) {
         if (network.getSpec().getIngress()) {
             return RoutingMeshValidator.firstIngressPort(service).isPresent()
-                    || HttpRoutes.hasTargetPort(service.getAnnotations());
+                    || TaskPorts.any(service.getAnnotations());
         }
         return service.getTask().getNetworksList().stream()
                 .anyMatch(attachment -> attachment.getTarget().equals(network.getId()));

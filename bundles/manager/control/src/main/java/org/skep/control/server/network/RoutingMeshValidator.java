@@ -7,9 +7,9 @@ import org.skep.control.server.ControlErrors;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.protocol.FeatureLevel;
-import org.skep.protocol.HttpRoutes;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.TaskPorts;
 import org.skep.store.View;
 
 /** Checks that the swarm can publish a service's ports through the routing mesh, and serve its HTTP routes. */
@@ -26,7 +26,7 @@ public record RoutingMeshValidator(ManagerDriverRegistry drivers) {
      * already publishes an ingress port can still be updated if the driver is unavailable.
      */
     public void check(ServiceSpec before, ServiceSpec after, View view) {
-        if (HttpRoutes.addsTargetPort(before.getAnnotations(), after.getAnnotations())) {
+        if (TaskPorts.added(before.getAnnotations(), after.getAnnotations())) {
             new FeatureLevelCheck(view).require(FeatureLevel.EXTENSIONS, "HTTP routes");
             requireIngressNetwork(view);
         }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -27,8 +28,11 @@ import org.skep.control.plugin.PluginService;
 import org.skep.control.plugin.PluginServices;
 import org.skep.control.plugin.ServiceOptions;
 import org.skep.control.server.ManagerStore;
+import org.skep.protocol.Annotations;
+import org.skep.protocol.LabelPorts;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.TaskPorts;
 import org.skep.store.View;
 
 /** Calls the {@link ServiceExtension}s of this node. Do not call this class inside a store transaction. */
@@ -42,6 +46,7 @@ public final class ServiceExtensions implements ServiceOptions {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final int MAX_EXPLANATION_LINES = 20;
+    private static final int MAX_PORT = 65_535;
 
     private final PluginServices<ServiceExtension> extensions;
     private final Map<PluginService<ServiceExtension>, Supplier<List<ServiceOption>>> declaredOptions =
@@ -142,6 +147,48 @@ public final class ServiceExtensions implements ServiceOptions {
                 }
             }
         }
+    }
+
+    /**
+     * Returns the specification with the task ports that its options require. A label that has not changed keeps its stored
+     * ports, so that a stopped or faulty plug-in does not affect other changes, and an unchanged service stays unchanged.
+     */
+    public ServiceSpec withTaskPorts(ManagerStore store, ServiceSpec spec) {
+        Annotations labels = spec.getAnnotations();
+        Annotations stored = store.localView()
+                .services()
+                .named(name(spec))
+                .map(service -> service.getSpec().getAnnotations())
+                .orElse(Annotations.getDefaultInstance());
+        Map<String, LabelPorts> entries = new TreeMap<>();
+        stored.getTaskPortsList().stream()
+                .filter(entry -> TaskPorts.applies(entry, labels))
+                .forEach(entry -> entries.put(entry.getLabel(), entry));
+        for (PluginService<ServiceExtension> extension : extensions.all()) {
+            for (ServiceOption option : options(extension)) {
+                String value = labels.getLabelsOrDefault(option.label(), "");
+                if (!value.isBlank() && !value.equals(stored.getLabelsOrDefault(option.label(), ""))) {
+                    List<Integer> ports = extension
+                            .start(service -> service.taskPorts(new SpecDefinition(spec), option).stream()
+                                    .filter(port -> port >= 1 && port <= MAX_PORT)
+                                    .sorted()
+                                    .toList())
+                            .getOrCancel();
+                    if (!ports.isEmpty()) {
+                        entries.put(
+                                option.label(),
+                                LabelPorts.newBuilder()
+                                        .setLabel(option.label())
+                                        .setValue(value)
+                                        .addAllPorts(ports)
+                                        .build());
+                    }
+                }
+            }
+        }
+        return spec.toBuilder()
+                .setAnnotations(labels.toBuilder().clearTaskPorts().addAllTaskPorts(entries.values()))
+                .build();
     }
 
     private static List<Integer> addedPorts(ServiceSpec spec, View view) {

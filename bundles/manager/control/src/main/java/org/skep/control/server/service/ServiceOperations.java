@@ -140,11 +140,13 @@ public final class ServiceOperations implements ControlMethods {
         ServiceValidator.check(named ? spec : withName(spec, "unnamed"));
         // The placeholder is not a valid name, so no existing service has the same name.
         extensions.validate(store, List.of(named ? spec : withName(spec, "(unnamed)")), other -> false);
+        ServiceSpec withPorts = extensions.withTaskPorts(store, spec);
         return readBack(store.update(tx -> {
             ServiceSpec complete = named
-                    ? spec
+                    ? withPorts
                     : withName(
-                            spec, RandomNames.words(n -> tx.services().named(n).isPresent()));
+                            withPorts,
+                            RandomNames.words(n -> tx.services().named(n).isPresent()));
             String name = complete.getAnnotations().getName();
             if (tx.services().named(name).isPresent()) {
                 throw ControlErrors.nameConflict("service", name);
@@ -155,9 +157,10 @@ public final class ServiceOperations implements ControlMethods {
         }));
     }
 
-    public Service update(String id, long version, ServiceSpec spec, Requester by) {
-        ServiceValidator.check(spec);
-        extensions.validate(store, List.of(spec), other -> false);
+    public Service update(String id, long version, ServiceSpec requested, Requester by) {
+        ServiceValidator.check(requested);
+        extensions.validate(store, List.of(requested), other -> false);
+        ServiceSpec spec = extensions.withTaskPorts(store, requested);
         return readBack(store.update(tx -> {
             Service service = getAtVersion(tx, id, version);
             if (!Names.of(service).equals(spec.getAnnotations().getName())) {

@@ -2,11 +2,11 @@ package org.skep.control.server.service;
 
 import java.util.Optional;
 import java.util.Set;
-import org.skep.protocol.HttpRoutes;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.TaskPorts;
 import org.skep.protocol.UpdateConfig.FailureAction;
 import org.skep.protocol.UpdateStatus.UpdateState;
 
@@ -78,7 +78,7 @@ public final class ServiceSpecUpdater {
     public static boolean tasksDiffer(ServiceSpec before, ServiceSpec after) {
         return !ImageName.tagged(before.getTask()).equals(ImageName.tagged(after.getTask()))
                 || !before.getEndpoint().equals(after.getEndpoint())
-                || HttpRoutes.addsTargetPort(before.getAnnotations(), after.getAnnotations());
+                || TaskPorts.added(before.getAnnotations(), after.getAnnotations());
     }
 
     /** Whether the only difference is an implicit tag, such as {@code nginx} and {@code nginx:latest}. */

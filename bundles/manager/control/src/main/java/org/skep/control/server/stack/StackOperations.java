@@ -132,7 +132,14 @@ public final class StackOperations implements ControlMethods {
         List<Volume> stackVolumes = request.spec().getVolumesList().stream()
                 .map(spec -> StackErrors.withObjectName(spec.getAnnotations().getName(), () -> volumes.prepare(spec)))
                 .toList();
-        return DryRunAbort.update(store, dryRun, tx -> applyDeploy(tx, request, stackNetworks, stackVolumes));
+        DeployRequest complete = request.rollbackTo() == 0 ? withTaskPorts(request) : request;
+        return DryRunAbort.update(store, dryRun, tx -> applyDeploy(tx, complete, stackNetworks, stackVolumes));
+    }
+
+    private DeployRequest withTaskPorts(DeployRequest request) {
+        StackSpec.Builder spec = request.spec().toBuilder().clearServices();
+        request.spec().getServicesList().forEach(service -> spec.addServices(extensions.withTaskPorts(store, service)));
+        return new DeployRequest(request.stack(), spec.build(), request.prune(), request.by(), request.rollbackTo());
     }
 
     /** Whether the request removes an existing service that is not among the request's services. */

@@ -9,7 +9,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
@@ -27,9 +29,11 @@ import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.stack.StackOperations.DeployRequest;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Names;
+import org.skep.protocol.Network;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.TaskPorts;
 import org.skep.protocol.stack.StackSpec;
 
 /** Tests how the operations on services and stacks call the extensions of plug-ins. */
@@ -122,6 +126,43 @@ class ServiceExtensionsTest {
 
         assertThat(routes.validated).containsExactly("web", "api");
         assertThat(services.list()).extracting(Names::of).containsExactly("plain", "web");
+    }
+
+    @Test
+    void storesTheTaskPortsThatAnOptionRequires() {
+        ServiceOption scrape = ServiceOption.value("scrape", "PORT", "Port of the metrics");
+        AtomicBoolean faulty = new AtomicBoolean();
+        plugins.add("org.example.scraper", new ServiceExtension() {
+            @Override
+            public List<ServiceOption> options() {
+                return List.of(scrape);
+            }
+
+            @Override
+            public Set<Integer> taskPorts(ServiceDefinition service, ServiceOption option) {
+                assertThat(faulty).isFalse();
+                return Set.of(Integer.parseInt(service.option(option).orElseThrow()));
+            }
+        });
+        ServiceSpec.Builder spec = routed("web", "a").toBuilder();
+        spec.getAnnotationsBuilder().putLabels(scrape.label(), "9100");
+        Network.Builder ingress = Network.newBuilder().setId("ingress");
+        ingress.getSpecBuilder().setIngress(true).getAnnotationsBuilder().setName("ingress");
+        manager.store.write(tx -> tx.create(ingress.build()));
+
+        deploy(false, false, spec.build());
+        Service stored = services.get("web");
+        assertThat(TaskPorts.of(stored.getSpec().getAnnotations())).containsExactly(9100);
+
+        faulty.set(true);
+        deploy(false, false, spec.build());
+        assertThat(services.get("web")).isEqualTo(stored);
+
+        faulty.set(false);
+        spec.getAnnotationsBuilder().putLabels(scrape.label(), "9200");
+        Service updated =
+                services.update(stored.getId(), stored.getMeta().getVersion().getIndex(), spec.build(), ANN);
+        assertThat(TaskPorts.of(updated.getSpec().getAnnotations())).containsExactly(9200);
     }
 
     @Test
