@@ -23,7 +23,7 @@ import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.swarm.SwarmView;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
-import org.skep.control.server.content.SecretOperations;
+import org.skep.control.server.content.ContentOperations;
 import org.skep.control.server.network.RoutingMeshValidator;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceOperations;
@@ -46,6 +46,7 @@ import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
@@ -310,7 +311,7 @@ public final class TestSwarm implements AutoCloseable {
 
     /** Creates a secret, or adds a version to the secret that has the name. */
     public void setSecret(String name, String text) {
-        SecretOperations secrets = new SecretOperations(manager);
+        ContentOperations<Secret, SecretSpec> secrets = ContentOperations.secrets(manager);
         ByteString data = ByteString.copyFromUtf8(text);
         if (store.view().secrets().named(name).isEmpty()) {
             SecretSpec.Builder spec = SecretSpec.newBuilder().setData(data);

@@ -11,7 +11,7 @@ import java.util.Comparator;
  */
 public record Problem(boolean fatal, String file, int line, int column, String message) {
 
-    static final Comparator<Problem> BY_POSITION =
+    public static final Comparator<Problem> BY_POSITION =
             Comparator.comparingInt(Problem::line).thenComparingInt(Problem::column);
 
     /**

@@ -17,6 +17,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.compose.reader.ComposeReader;
 
 /** Tests projects that are sent as an archive created by {@code tar c .}. */
 class ArchivedFilesTest {

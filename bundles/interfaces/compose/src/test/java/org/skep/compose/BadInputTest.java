@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.compose.reader.ComposeReader;
 
 /** Tests the messages for invalid files: one line for each problem, with its position. */
 class BadInputTest {

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.skep.compose.reader.ComposeReader;
 import org.skep.protocol.ContainerSpec;
 
 /** In-memory project files in {@code /shop}, with methods to read the project. */

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.compose.reader.ComposeReader;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.ServiceSpec;
 

@@ -1,5 +1,10 @@
 package org.skep.control;
 
+import org.skep.protocol.Config;
+import org.skep.protocol.ConfigSpec;
+import org.skep.protocol.Secret;
+import org.skep.protocol.SecretSpec;
+
 /**
  * The Control API of the swarm. A manager that is not the leader forwards calls to the leader. On a worker, calls fail
  * with {@code NOT_A_MANAGER}; on a locked manager, with {@code LOCKED}. Reads include all acknowledged changes.
@@ -32,9 +37,9 @@ public interface Control {
 
     Volumes volumes();
 
-    Configs configs();
+    Contents<Config, ConfigSpec> configs();
 
-    Secrets secrets();
+    Contents<Secret, SecretSpec> secrets();
 
     Plugins plugins();
 

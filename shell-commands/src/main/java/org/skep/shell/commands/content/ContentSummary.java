@@ -1,35 +1,39 @@
 package org.skep.shell.commands.content;
 
+import java.util.Map;
+import org.skep.protocol.Annotations;
 import org.skep.protocol.Config;
 import org.skep.protocol.ContentVersion;
+import org.skep.protocol.Meta;
 import org.skep.protocol.Secret;
 
-/**
- * The identity and current version of a secret or config.
- *
- * @param noun "secret" or "config"
- * @param versionNumber the number of the newest version
- */
-public record ContentSummary(String noun, String id, String name, long versionNumber) {
+/** The parts that secrets and configs have in common. */
+public record ContentSummary(String id, Meta meta, Annotations annotations, ContentVersion version, String driver) {
 
     public static ContentSummary of(Config config) {
         return new ContentSummary(
-                "config",
-                config.getId(),
-                config.getSpec().getAnnotations().getName(),
-                versionNumber(config.getContentVersion()));
+                config.getId(), config.getMeta(), config.getSpec().getAnnotations(), config.getContentVersion(), "");
     }
 
     public static ContentSummary of(Secret secret) {
         return new ContentSummary(
-                "secret",
                 secret.getId(),
-                secret.getSpec().getAnnotations().getName(),
-                versionNumber(secret.getContentVersion()));
+                secret.getMeta(),
+                secret.getSpec().getAnnotations(),
+                secret.getContentVersion(),
+                secret.getSpec().getDriver().getName());
     }
 
-    /** Returns 1 for the first version, which is stored with number 0. */
-    private static long versionNumber(ContentVersion version) {
+    public String name() {
+        return annotations.getName();
+    }
+
+    Map<String, String> labels() {
+        return annotations.getLabelsMap();
+    }
+
+    /** Returns the number of the newest version. The first version is stored with number 0. */
+    public long versionNumber() {
         return Math.max(1, version.getNumber());
     }
 }

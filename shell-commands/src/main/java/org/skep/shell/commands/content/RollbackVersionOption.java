@@ -2,7 +2,7 @@ package org.skep.shell.commands.content;
 
 import java.util.List;
 import java.util.OptionalLong;
-import org.skep.control.Versions;
+import org.skep.control.Contents;
 import org.skep.protocol.control.Content;
 import org.skep.shell.commands.value.ValueErrors;
 import picocli.CommandLine.ITypeConverter;
@@ -22,7 +22,7 @@ public final class RollbackVersionOption {
      * Returns the version to roll back to, or empty if there is no earlier version. Resolves the default to a number,
      * so that a retry rolls back to the same version.
      */
-    public OptionalLong resolve(Versions versions, String reference) {
+    public OptionalLong resolve(Contents<?, ?> versions, String reference) {
         if (number != null) {
             return OptionalLong.of(number);
         }

@@ -10,9 +10,9 @@ import java.util.function.BiFunction;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.compose.ArchivedFiles;
-import org.skep.compose.ComposeReader;
 import org.skep.compose.Dialect;
 import org.skep.compose.ProjectRequest;
+import org.skep.compose.reader.ComposeReader;
 import org.skep.control.access.Permission;
 
 /**

@@ -4,9 +4,9 @@ import java.util.List;
 import org.skep.api.command.Session;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.compose.ArchivedFiles;
-import org.skep.compose.ComposeReader.Joined;
 import org.skep.compose.Dialect;
 import org.skep.compose.Project;
+import org.skep.compose.reader.ComposeReader.Joined;
 import picocli.CommandLine.Option;
 
 /** The options that select the Compose files of a stack. */

@@ -3,12 +3,11 @@ package org.skep.shell.commands.testing;
 import java.util.ArrayList;
 import java.util.List;
 import org.skep.api.SkepException;
-import org.skep.control.Configs;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigSpec;
 
 /** Configs in a list. */
-public final class FakeConfigs extends FakeVersions implements Configs {
+public final class FakeConfigs extends FakeVersions<Config, ConfigSpec> {
 
     public final List<Config> all = new ArrayList<>();
 

@@ -19,7 +19,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Backups;
 import org.skep.control.Clusters;
-import org.skep.control.Configs;
+import org.skep.control.Contents;
 import org.skep.control.Control;
 import org.skep.control.Events;
 import org.skep.control.HostAccessGuard;
@@ -30,7 +30,6 @@ import org.skep.control.Migrations;
 import org.skep.control.Networks;
 import org.skep.control.Nodes;
 import org.skep.control.Registries;
-import org.skep.control.Secrets;
 import org.skep.control.ServiceChanges;
 import org.skep.control.Services;
 import org.skep.control.SwarmUsers;
@@ -40,6 +39,8 @@ import org.skep.control.Volumes;
 import org.skep.control.status.ServiceState;
 import org.skep.control.status.ServiceTasks;
 import org.skep.protocol.Annotations;
+import org.skep.protocol.Config;
+import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.LogMessage;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
@@ -49,6 +50,8 @@ import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.RaftMemberStatus;
+import org.skep.protocol.Secret;
+import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
@@ -475,12 +478,12 @@ public final class FakeControl implements Control {
     }
 
     @Override
-    public Configs configs() {
+    public Contents<Config, ConfigSpec> configs() {
         return configs;
     }
 
     @Override
-    public Secrets secrets() {
+    public Contents<Secret, SecretSpec> secrets() {
         return secrets;
     }
 

@@ -3,12 +3,11 @@ package org.skep.shell.commands.testing;
 import java.util.ArrayList;
 import java.util.List;
 import org.skep.api.SkepException;
-import org.skep.control.Secrets;
 import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 
 /** Secrets in a list. */
-public final class FakeSecrets extends FakeVersions implements Secrets {
+public final class FakeSecrets extends FakeVersions<Secret, SecretSpec> {
 
     public final List<Secret> all = new ArrayList<>();
 

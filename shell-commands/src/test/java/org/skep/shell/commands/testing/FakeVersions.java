@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.skep.api.SkepException;
-import org.skep.control.Versions;
+import org.skep.control.Contents;
 import org.skep.protocol.control.Content;
 import org.skep.protocol.control.ContentUpdate;
 import org.skep.protocol.revision.Requester;
 
 /** Returns preset versions and records calls. */
-class FakeVersions implements Versions {
+abstract class FakeVersions<T, S> implements Contents<T, S> {
 
     public final List<String> calls = new ArrayList<>();
     public final List<Content> versions = new ArrayList<>();

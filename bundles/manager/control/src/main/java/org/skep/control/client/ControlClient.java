@@ -8,7 +8,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.control.Backups;
 import org.skep.control.Clusters;
-import org.skep.control.Configs;
+import org.skep.control.Contents;
 import org.skep.control.Control;
 import org.skep.control.Events;
 import org.skep.control.HostAccessGuard;
@@ -21,7 +21,6 @@ import org.skep.control.Networks;
 import org.skep.control.Nodes;
 import org.skep.control.Plugins;
 import org.skep.control.Registries;
-import org.skep.control.Secrets;
 import org.skep.control.ServiceChanges;
 import org.skep.control.Services;
 import org.skep.control.Stacks;
@@ -32,8 +31,13 @@ import org.skep.control.Upgrades;
 import org.skep.control.VolumeBackups;
 import org.skep.control.Volumes;
 import org.skep.control.access.Principal;
+import org.skep.control.server.content.ContentMethods;
 import org.skep.control.server.endpoint.LocalControl;
 import org.skep.control.server.event.ExecEvents;
+import org.skep.protocol.Config;
+import org.skep.protocol.ConfigSpec;
+import org.skep.protocol.Secret;
+import org.skep.protocol.SecretSpec;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.extension.PluginTransaction;
@@ -123,13 +127,13 @@ public final class ControlClient implements Control, LeaderCalls {
     }
 
     @Override
-    public Configs configs() {
-        return new ConfigsClient(leader());
+    public Contents<Config, ConfigSpec> configs() {
+        return new ContentsClient<>(leader(), ContentMethods.CONFIGS);
     }
 
     @Override
-    public Secrets secrets() {
-        return new SecretsClient(leader());
+    public Contents<Secret, SecretSpec> secrets() {
+        return new ContentsClient<>(leader(), ContentMethods.SECRETS);
     }
 
     @Override

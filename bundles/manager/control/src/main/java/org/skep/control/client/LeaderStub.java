@@ -1,7 +1,9 @@
 package org.skep.control.client;
 
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.ClientCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -29,6 +31,18 @@ record LeaderStub(ControlBlockingV2Stub stub) {
             Thread.currentThread().interrupt();
             throw interrupted();
         }
+    }
+
+    <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
+        return call(leader ->
+                ClientCalls.blockingV2UnaryCall(leader.getChannel(), method, leader.getCallOptions(), request));
+    }
+
+    <Q, P, A> List<A> list(MethodDescriptor<Q, P> method, Q request, Function<P, List<A>> items) {
+        return list(
+                leader -> ClientCalls.blockingV2ServerStreamingCall(
+                        leader.getChannel(), method, leader.getCallOptions(), request),
+                items);
     }
 
     /**

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.control.Clusters;
 import org.skep.control.Plugins;
 import org.skep.control.Services;
+import org.skep.control.server.content.ContentMethods;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
@@ -155,23 +156,29 @@ class TypedCallsTest {
                 call("ListVolumes", a -> new VolumesClient(a).list()),
                 call("GetVolume reference: \"x\"", a -> new VolumesClient(a).get("x")),
                 call("RemoveVolume reference: \"x\"", a -> done(() -> new VolumesClient(a).remove("x"))),
-                call("ListConfigs", a -> new ConfigsClient(a).list()),
-                call("GetConfig reference: \"x\"", a -> new ConfigsClient(a).get("x")),
-                call("GetConfigHistory reference: \"x\"", a -> new ConfigsClient(a).history("x")),
-                call("UpdateConfig id: \"x\" after: 4 data: \"y\" " + by, a -> new ConfigsClient(a)
+                call("ListConfigs", a -> new ContentsClient<>(a, ContentMethods.CONFIGS).list()),
+                call("GetConfig reference: \"x\"", a -> new ContentsClient<>(a, ContentMethods.CONFIGS).get("x")),
+                call("GetConfigHistory reference: \"x\"", a -> new ContentsClient<>(a, ContentMethods.CONFIGS)
+                        .history("x")),
+                call("UpdateConfig id: \"x\" after: 4 data: \"y\" " + by, a -> new ContentsClient<>(
+                                a, ContentMethods.CONFIGS)
                         .update("x", 4, ByteString.copyFromUtf8("y"), ANN)),
-                call("UpdateConfig id: \"x\" after: 4 rollback_to: 2 " + by, a -> new ConfigsClient(a)
-                        .rollback("x", 4, OptionalLong.of(2), ANN)),
-                call("ListSecrets", a -> new SecretsClient(a).list()),
-                call("GetSecret reference: \"x\"", a -> new SecretsClient(a).get("x")),
-                call("CreateSecret data: \"y\"", a -> new SecretsClient(a)
+                call(
+                        "UpdateConfig id: \"x\" after: 4 rollback_to: 2 " + by,
+                        a -> new ContentsClient<>(a, ContentMethods.CONFIGS).rollback("x", 4, OptionalLong.of(2), ANN)),
+                call("ListSecrets", a -> new ContentsClient<>(a, ContentMethods.SECRETS).list()),
+                call("GetSecret reference: \"x\"", a -> new ContentsClient<>(a, ContentMethods.SECRETS).get("x")),
+                call("CreateSecret data: \"y\"", a -> new ContentsClient<>(a, ContentMethods.SECRETS)
                         .create(SecretSpec.newBuilder()
                                 .setData(ByteString.copyFromUtf8("y"))
                                 .build())),
-                call("GetSecretHistory reference: \"x\"", a -> new SecretsClient(a).history("x")),
-                call("UpdateSecret id: \"x\" after: 4 data: \"y\" " + by, a -> new SecretsClient(a)
+                call("GetSecretHistory reference: \"x\"", a -> new ContentsClient<>(a, ContentMethods.SECRETS)
+                        .history("x")),
+                call("UpdateSecret id: \"x\" after: 4 data: \"y\" " + by, a -> new ContentsClient<>(
+                                a, ContentMethods.SECRETS)
                         .update("x", 4, ByteString.copyFromUtf8("y"), ANN)),
-                call("UpdateSecret id: \"x\" after: 4 rollback_to: 0 " + by, a -> new SecretsClient(a)
+                call("UpdateSecret id: \"x\" after: 4 rollback_to: 0 " + by, a -> new ContentsClient<>(
+                                a, ContentMethods.SECRETS)
                         .rollback("x", 4, OptionalLong.empty(), ANN)),
                 call("ListPlugins", a -> new PluginsClient(a, TypedCallsTest::file, () -> false).list()),
                 call("GetPlugin reference: \"x\"", a -> new PluginsClient(a, TypedCallsTest::file, () -> false)
@@ -215,7 +222,7 @@ class TypedCallsTest {
         answers.put("GetSecret", Secret.newBuilder().setId("s").build());
 
         new NodesClient(api, () -> "me").remove("x", true);
-        new SecretsClient(api).remove("y");
+        new ContentsClient<>(api, ContentMethods.SECRETS).remove("y");
 
         assertThat(requests)
                 .containsExactly(

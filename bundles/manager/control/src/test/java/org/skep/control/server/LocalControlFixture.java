@@ -11,8 +11,7 @@ import org.skep.control.server.cluster.ImageOperations;
 import org.skep.control.server.cluster.PluginOperations;
 import org.skep.control.server.cluster.RegistryOperations;
 import org.skep.control.server.cluster.UpgradeOperations;
-import org.skep.control.server.content.ConfigOperations;
-import org.skep.control.server.content.SecretOperations;
+import org.skep.control.server.content.ContentService;
 import org.skep.control.server.endpoint.LocalControl;
 import org.skep.control.server.event.EventRecorder;
 import org.skep.control.server.exec.TaskAccessOperations;
@@ -74,8 +73,7 @@ public final class LocalControlFixture {
                         new NodeOperations(access),
                         networks,
                         volumes,
-                        new ConfigOperations(access),
-                        new SecretOperations(access),
+                        new ContentService(access),
                         plugins,
                         upgrades,
                         new RegistryOperations(access),

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmMembership;
-import org.skep.control.server.content.ConfigOperations;
+import org.skep.control.server.content.ContentOperations;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.node.NodeOperations;
 import org.skep.control.server.service.PlacementStrategyRegistry;
@@ -43,7 +43,8 @@ class ManagerStoreTest {
                 .create(ManagerFixture.spec("web"), ANN));
         assertRefused("NOT_A_MANAGER", hint, () -> new NodeOperations(outside).get("self"));
         assertRefused("NOT_A_MANAGER", hint, () -> new TaskOperations(outside).list());
-        assertRefused("NOT_A_MANAGER", hint, () -> new ConfigOperations(outside).list());
+        assertRefused(
+                "NOT_A_MANAGER", hint, () -> ContentOperations.configs(outside).list());
         assertRefused("NOT_A_MANAGER", hint, () -> new NetworkOperations(outside, manager.drivers)
                 .create(ManagerFixture.network("a")));
         assertRefused("NOT_A_MANAGER", hint, () -> new VolumeOperations(outside, manager.drivers, manager.taskAccess)

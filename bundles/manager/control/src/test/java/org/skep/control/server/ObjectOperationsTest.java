@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
-import org.skep.control.server.content.ConfigOperations;
+import org.skep.control.server.content.ContentOperations;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.node.NodeOperations;
 import org.skep.control.server.service.PlacementStrategyRegistry;
@@ -334,7 +334,7 @@ class ObjectOperationsTest {
     @Nested
     class Configs {
 
-        private final ConfigOperations configs = new ConfigOperations(manager.access);
+        private final ContentOperations<Config, ConfigSpec> configs = ContentOperations.configs(manager.access);
 
         private ConfigSpec config(String name, int size) {
             return ConfigSpec.newBuilder()

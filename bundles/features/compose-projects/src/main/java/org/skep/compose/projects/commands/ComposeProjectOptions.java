@@ -5,12 +5,12 @@ import java.util.function.BiFunction;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.api.swarm.ServiceOption;
-import org.skep.compose.ComposeReader;
-import org.skep.compose.ComposeReader.Joined;
 import org.skep.compose.Dialect;
 import org.skep.compose.Problem;
 import org.skep.compose.Project;
 import org.skep.compose.ProjectRequest;
+import org.skep.compose.reader.ComposeReader;
+import org.skep.compose.reader.ComposeReader.Joined;
 import org.skep.shell.commands.stack.SessionProjectReader;
 import picocli.CommandLine.Option;
 

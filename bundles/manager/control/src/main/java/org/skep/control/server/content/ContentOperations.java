@@ -3,12 +3,15 @@ package org.skep.control.server.content;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.List;
+import java.util.function.Function;
 import org.skep.api.SkepException;
 import org.skep.control.server.ControlErrors;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.validation.SpecLimits;
-import org.skep.protocol.Annotations;
-import org.skep.protocol.Driver;
+import org.skep.protocol.Config;
+import org.skep.protocol.ConfigSpec;
+import org.skep.protocol.Secret;
+import org.skep.protocol.SecretSpec;
 import org.skep.protocol.control.Content;
 import org.skep.protocol.control.ContentUpdate;
 import org.skep.protocol.control.RelabelRequest;
@@ -16,18 +19,36 @@ import org.skep.protocol.control.UpdateContentRequest;
 import org.skep.rpc.ProposedId;
 
 /** Implements the operations that secrets and configs share. */
-record ContentOperations<T extends Message>(ContentKind<T> kind, ManagerStore store) {
+public record ContentOperations<T extends Message, S>(
+        ContentKind<T> kind, Function<S, T> fromSpec, ManagerStore store) {
 
-    List<T> list() {
+    public static ContentOperations<Secret, SecretSpec> secrets(ManagerStore store) {
+        return new ContentOperations<>(
+                ContentKind.SECRET,
+                spec -> {
+                    if (spec.hasDriver()) {
+                        throw ControlErrors.notSupported("a secret driver", "");
+                    }
+                    return Secret.newBuilder().setSpec(spec).build();
+                },
+                store);
+    }
+
+    public static ContentOperations<Config, ConfigSpec> configs(ManagerStore store) {
+        return new ContentOperations<>(
+                ContentKind.CONFIG, spec -> Config.newBuilder().setSpec(spec).build(), store);
+    }
+
+    public List<T> list() {
         return contents().list();
     }
 
-    T get(String reference) {
+    public T get(String reference) {
         ContentReader<T> contents = contents();
         return contents.toUserView(contents.find(reference));
     }
 
-    List<Content> history(String reference) {
+    public List<Content> history(String reference) {
         ContentReader<T> contents = contents();
         return contents.history(contents.find(reference));
     }
@@ -36,16 +57,17 @@ record ContentOperations<T extends Message>(ContentKind<T> kind, ManagerStore st
         return new ContentReader<>(kind, store.view());
     }
 
-    T create(Annotations annotations, ByteString data, Driver templating) {
-        ContentValidator.check(kind, annotations, data, templating);
+    public T create(S spec) {
+        StoredContent content = kind.read().apply(fromSpec.apply(spec));
+        ContentValidator.check(kind, content.annotations(), content.data(), content.templating());
         String id = ProposedId.orRandom();
-        StoredContent created =
-                store.update(tx -> new ContentWriter<>(kind, tx).create(id, annotations, data, templating));
+        StoredContent created = store.update(tx ->
+                new ContentWriter<>(kind, tx).create(id, content.annotations(), content.data(), content.templating()));
         ContentReader<T> local = new ContentReader<>(kind, store.localView());
         return local.toUserView(local.version(created.id()).orElse(created));
     }
 
-    ContentUpdate update(UpdateContentRequest request) {
+    public ContentUpdate update(UpdateContentRequest request) {
         return store.update(tx -> {
             ContentWriter<T> writer = new ContentWriter<>(kind, tx);
             StoredContent firstVersion = writer.contents().find(request.getId());
@@ -71,7 +93,7 @@ record ContentOperations<T extends Message>(ContentKind<T> kind, ManagerStore st
         });
     }
 
-    void relabel(RelabelRequest request) {
+    public void relabel(RelabelRequest request) {
         store.update(tx -> {
             ContentWriter<T> writer = new ContentWriter<>(kind, tx);
             StoredContent firstVersion = writer.contents().find(request.getId());
@@ -117,7 +139,7 @@ record ContentOperations<T extends Message>(ContentKind<T> kind, ManagerStore st
                                         + "\" lists the available versions"));
     }
 
-    void remove(String reference) {
+    public void remove(String reference) {
         store.update(tx -> {
             ContentWriter<T> writer = new ContentWriter<>(kind, tx);
             writer.remove(writer.contents().find(reference));

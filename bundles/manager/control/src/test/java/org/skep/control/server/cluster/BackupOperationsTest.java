@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.control.server.ManagerFixture;
-import org.skep.control.server.content.SecretOperations;
+import org.skep.control.server.content.ContentOperations;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.service.PlacementStrategyRegistry;
@@ -19,6 +19,7 @@ import org.skep.protocol.Annotations;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Names;
+import org.skep.protocol.Secret;
 import org.skep.protocol.SecretReference;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
@@ -33,7 +34,7 @@ class BackupOperationsTest {
 
     private final ManagerFixture manager = ManagerFixture.leading();
     private final NetworkOperations networks = new NetworkOperations(manager.access, manager.drivers);
-    private final SecretOperations secrets = new SecretOperations(manager.access);
+    private final ContentOperations<Secret, SecretSpec> secrets = ContentOperations.secrets(manager.access);
     private final ServiceOperations services =
             new ServiceOperations(manager.access, new PlacementStrategyRegistry(), manager.drivers);
     private final BackupOperations backups = new BackupOperations(

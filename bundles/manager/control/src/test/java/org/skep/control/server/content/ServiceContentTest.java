@@ -41,8 +41,8 @@ import org.skep.protocol.control.UpdateContentRequest;
 class ServiceContentTest {
 
     private final ManagerFixture manager = ManagerFixture.leading();
-    private final ConfigOperations configs = new ConfigOperations(manager.access);
-    private final SecretOperations secrets = new SecretOperations(manager.access);
+    private final ContentOperations<Config, ConfigSpec> configs = ContentOperations.configs(manager.access);
+    private final ContentOperations<Secret, SecretSpec> secrets = ContentOperations.secrets(manager.access);
     private final ServiceOperations services =
             new ServiceOperations(manager.access, new PlacementStrategyRegistry(), manager.drivers);
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.control.Events.Event;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerFixture;
-import org.skep.control.server.content.SecretOperations;
+import org.skep.control.server.content.ContentOperations;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.testing.FakeConsensus;
@@ -158,7 +158,7 @@ class EventRecorderTest {
 
     @Test
     void reportsSecretVersionsAsUpdates() throws Exception {
-        SecretOperations secrets = new SecretOperations(manager.access);
+        ContentOperations<Secret, SecretSpec> secrets = ContentOperations.secrets(manager.access);
         Secret key = secrets.create(SecretSpec.newBuilder()
                 .setAnnotations(Annotations.newBuilder().setName("key"))
                 .setData(ByteString.copyFromUtf8("hush"))

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.cluster.ClusterOperations;
 import org.skep.control.server.cluster.PluginOperations;
-import org.skep.control.server.content.ConfigOperations;
+import org.skep.control.server.content.ContentOperations;
 import org.skep.control.server.node.NodeOperations;
 import org.skep.control.server.stack.DryRunAbort;
 import org.skep.protocol.Annotations;
@@ -158,7 +158,7 @@ class CapacityCheckTest {
 
         two.getTaskBuilder().getContainerBuilder().setImage("nginx:1.28");
         assertRefused(EXCEEDED, DOES_NOT_FIT, () -> update(two.build()));
-        assertRefused(EXCEEDED, DOES_NOT_FIT, () -> new ConfigOperations(manager.access)
+        assertRefused(EXCEEDED, DOES_NOT_FIT, () -> ContentOperations.configs(manager.access)
                 .create(ConfigSpec.newBuilder()
                         .setAnnotations(Annotations.newBuilder().setName("c"))
                         .setData(ByteString.copyFromUtf8("c"))

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.control.Stacks;
 import org.skep.control.server.ManagerFixture;
-import org.skep.control.server.content.ConfigOperations;
+import org.skep.control.server.content.ContentOperations;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.network.NetworkReaper;
@@ -21,6 +21,7 @@ import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.stack.StackOperations.DeployRequest;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Annotations;
+import org.skep.protocol.Config;
 import org.skep.protocol.ConfigReference;
 import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.GlobalService;
@@ -506,7 +507,7 @@ class StackOperationsTest {
                 .update(db.getId(), db.getMeta().getVersion().getIndex(), more.build(), ANN);
         deploy(shop(
                 "one", service("shop_web", spec -> spec.getReplicatedBuilder().setReplicas(2))));
-        ConfigOperations configs = new ConfigOperations(manager.access);
+        ContentOperations<Config, ConfigSpec> configs = ContentOperations.configs(manager.access);
         configs.update(UpdateContentRequest.newBuilder()
                 .setId(configs.get("shop_conf").getId())
                 .setAfter(1)
@@ -577,7 +578,7 @@ class StackOperationsTest {
                 .getAnnotationsBuilder()
                 .putLabels("team", "red");
         assertThat(deploy(labelled.build())).containsExactly("UPDATE shop_conf", "UPDATE shop_web restarts");
-        assertThat(new ConfigOperations(manager.access).get("shop_conf").getSpec())
+        assertThat(ContentOperations.configs(manager.access).get("shop_conf").getSpec())
                 .isEqualTo(labelled.getConfigs(0));
     }
 

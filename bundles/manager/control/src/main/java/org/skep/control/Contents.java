@@ -9,10 +9,22 @@ import org.skep.protocol.control.ContentUpdate;
 import org.skep.protocol.revision.Requester;
 
 /**
- * Versioned content: the operations that secrets and configs share. Services receive a new version through a rolling
- * update that follows their own update configuration.
+ * Secrets or configs: small files for services. References are a full ID, an exact name, or a unique prefix of an ID.
+ * Services receive a new version through a rolling update that follows their own update configuration. No result has a
+ * secret's data.
+ *
+ * @param <T> the object
+ * @param <S> the object's specification
  */
-public interface Versions {
+public interface Contents<T, S> {
+
+    List<T> list();
+
+    T get(String reference);
+
+    T create(S spec);
+
+    void remove(String reference);
 
     /**
      * Adds a version, unless the newest version has the same data.

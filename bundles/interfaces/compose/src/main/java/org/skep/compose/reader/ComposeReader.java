@@ -1,9 +1,14 @@
-package org.skep.compose;
+package org.skep.compose.reader;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.skep.compose.Dialect;
+import org.skep.compose.Problem;
+import org.skep.compose.Project;
+import org.skep.compose.ProjectRequest;
+import org.skep.compose.Sources;
 import org.skep.compose.load.ProjectLoader;
 import org.skep.compose.tree.ProblemCollector;
 
