@@ -1,13 +1,12 @@
 package org.skep.shell.builtin;
 
-import org.skep.shell.run.Shell;
 import org.skep.shell.session.ShellSession;
 
 /** A built-in shell command. Unlike other commands, a built-in can run further command lines. */
 public interface Builtin {
 
     /** @return the exit status */
-    int run(ShellSession session, Shell shell) throws InterruptedException;
+    int run(ShellSession session, Interpreter shell) throws InterruptedException;
 
     /** Whether the command does more than print, and so must keep running after its output is closed. */
     default boolean hasSideEffects() {

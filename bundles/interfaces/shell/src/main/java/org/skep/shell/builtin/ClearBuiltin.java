@@ -1,6 +1,5 @@
 package org.skep.shell.builtin;
 
-import org.skep.shell.run.Shell;
 import org.skep.shell.session.ShellSession;
 import picocli.CommandLine.Command;
 
@@ -9,7 +8,7 @@ import picocli.CommandLine.Command;
 final class ClearBuiltin implements Builtin {
 
     @Override
-    public int run(ShellSession session, Shell shell) {
+    public int run(ShellSession session, Interpreter shell) {
         session.screen().ifPresent(screen -> {
             // Move the cursor to the top left corner and erase the screen.
             session.out().print("\u001b[H\u001b[2J");

@@ -1,9 +1,8 @@
 package org.skep.shell.builtin;
 
 import java.util.Set;
+import org.skep.shell.command.CommandCompleter;
 import org.skep.shell.line.ShellLine;
-import org.skep.shell.repl.CommandCompleter;
-import org.skep.shell.run.Shell;
 import org.skep.shell.session.ShellSession;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -16,9 +15,9 @@ final class CompleteBuiltin implements Builtin {
     private String line;
 
     @Override
-    public int run(ShellSession session, Shell shell) {
+    public int run(ShellSession session, Interpreter shell) {
         ShellLine.PartialCommand partialCommand = ShellLine.parsePartial(line);
-        Set<String> candidates = new CommandCompleter(shell).candidates(partialCommand, session.role());
+        Set<String> candidates = new CommandCompleter(shell::commandIndex).candidates(partialCommand, session.role());
         candidates.stream()
                 .filter(word -> word.startsWith(partialCommand.current().text()))
                 .forEach(word -> session.out().print(word + "\n"));

@@ -2,7 +2,6 @@ package org.skep.shell.builtin;
 
 import java.util.List;
 import org.skep.api.command.OptionsFirst;
-import org.skep.shell.run.Shell;
 import org.skep.shell.session.ShellSession;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -16,7 +15,7 @@ final class EchoBuiltin implements Builtin {
     private List<String> words = List.of();
 
     @Override
-    public int run(ShellSession session, Shell shell) {
+    public int run(ShellSession session, Interpreter shell) {
         session.out().print(String.join(" ", words) + "\n");
         return 0;
     }

@@ -2,7 +2,6 @@ package org.skep.shell.builtin;
 
 import java.util.List;
 import org.skep.shell.render.Pager;
-import org.skep.shell.run.Shell;
 import org.skep.shell.session.ShellSession;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -15,7 +14,7 @@ final class HelpBuiltin implements Builtin {
     private List<String> words = List.of();
 
     @Override
-    public int run(ShellSession session, Shell shell) throws InterruptedException {
+    public int run(ShellSession session, Interpreter shell) throws InterruptedException {
         Pager.show(shell.help(words, session), session);
         return 0;
     }

@@ -1,7 +1,6 @@
 package org.skep.shell.builtin;
 
 import java.util.List;
-import org.skep.shell.run.Shell;
 import org.skep.shell.session.ShellSession;
 import picocli.CommandLine.Command;
 
@@ -10,7 +9,7 @@ import picocli.CommandLine.Command;
 final class HistoryBuiltin implements Builtin {
 
     @Override
-    public int run(ShellSession session, Shell shell) {
+    public int run(ShellSession session, Interpreter shell) {
         List<String> lines = session.history();
         for (int i = 0; i < lines.size(); i++) {
             session.out().print(String.format("%5d  %s\n", i + 1, lines.get(i)));

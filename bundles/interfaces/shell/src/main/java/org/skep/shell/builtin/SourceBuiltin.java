@@ -9,7 +9,6 @@ import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.shell.line.LineInput;
 import org.skep.shell.line.ShellLine;
-import org.skep.shell.run.Shell;
 import org.skep.shell.session.ShellSession;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,7 +35,7 @@ final class SourceBuiltin implements Builtin {
     }
 
     @Override
-    public int run(ShellSession session, Shell shell) throws InterruptedException {
+    public int run(ShellSession session, Interpreter shell) throws InterruptedException {
         session.beginFile(file);
         try {
             return runLines(session, shell);
@@ -45,7 +44,7 @@ final class SourceBuiltin implements Builtin {
         }
     }
 
-    private int runLines(ShellSession session, Shell shell) throws InterruptedException {
+    private int runLines(ShellSession session, Interpreter shell) throws InterruptedException {
         // The script is read from standard input, so its commands must not consume that input.
         ShellSession scriptSession = file.equals("-") ? session.withoutInput() : session;
         int worstStatus = 0;
@@ -83,7 +82,7 @@ final class SourceBuiltin implements Builtin {
         return worstStatus;
     }
 
-    private int runLine(String line, ShellSession session, Shell shell) throws InterruptedException {
+    private int runLine(String line, ShellSession session, Interpreter shell) throws InterruptedException {
         if (echo && !line.isBlank()) {
             session.out().print("swarm> " + line + "\n");
         }

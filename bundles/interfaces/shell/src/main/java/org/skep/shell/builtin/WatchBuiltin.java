@@ -12,7 +12,6 @@ import org.skep.api.command.Session.Screen;
 import org.skep.shell.line.ShellLine;
 import org.skep.shell.render.ScreenBuffer;
 import org.skep.shell.render.ScreenPainter;
-import org.skep.shell.run.Shell;
 import org.skep.shell.session.ShellSession;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,7 +35,7 @@ final class WatchBuiltin implements Builtin {
     private List<String> words;
 
     @Override
-    public int run(ShellSession session, Shell shell) throws InterruptedException {
+    public int run(ShellSession session, Interpreter shell) throws InterruptedException {
         if (!(intervalSeconds >= 0.1 && intervalSeconds <= 86_400)) {
             throw SkepException.user(
                     "INTERVAL_INVALID",
@@ -59,7 +58,7 @@ final class WatchBuiltin implements Builtin {
         return status;
     }
 
-    private int runAndRedraw(String line, ShellSession session, Shell shell) throws InterruptedException {
+    private int runAndRedraw(String line, ShellSession session, Interpreter shell) throws InterruptedException {
         ScreenBuffer bytes = new ScreenBuffer();
         int status;
         try (PrintStream screenBuffer = new PrintStream(bytes, false, StandardCharsets.UTF_8)) {

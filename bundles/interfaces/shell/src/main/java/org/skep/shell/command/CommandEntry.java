@@ -1,6 +1,7 @@
 package org.skep.shell.command;
 
 import java.util.List;
+import java.util.function.Function;
 import org.skep.api.command.Role;
 
 /** A command that the shell can run, either provided by a bundle or built in. */
@@ -16,6 +17,13 @@ public interface CommandEntry {
 
     default String name() {
         return names().get(0);
+    }
+
+    /** Applies a function to the picocli model of the command. */
+    default <T> T withModel(Function<CommandModel, T> action) {
+        try (Lease lease = open()) {
+            return action.apply(lease.model());
+        }
     }
 
     /** A leased command instance. Closing the lease releases the instance. */

@@ -17,6 +17,7 @@ import org.jline.reader.Widget;
 import org.jline.terminal.Terminal;
 import org.jline.utils.NonBlockingReader;
 import org.skep.api.command.StillRunning;
+import org.skep.shell.command.CommandCompleter;
 import org.skep.shell.run.Shell;
 import org.skep.shell.session.ShellSession;
 import org.slf4j.Logger;
@@ -48,7 +49,7 @@ public final class Repl {
         this.runner = runner;
         this.terminal = terminal;
         this.session = session;
-        completer = new CommandCompleter(shell);
+        completer = new CommandCompleter(shell::commandIndex);
         history = new MaskedHistory(shell::mask);
         session.history(history::lines);
         reader = LineReaderBuilder.builder()

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
-import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -23,6 +22,7 @@ import org.skep.shell.audit.AuditEvent;
 import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.builtin.Builtin;
 import org.skep.shell.builtin.Builtins;
+import org.skep.shell.builtin.Interpreter;
 import org.skep.shell.command.BundleCall;
 import org.skep.shell.command.CommandEntry;
 import org.skep.shell.command.CommandIndex;
@@ -44,7 +44,7 @@ import picocli.CommandLine.ParameterException;
 
 /** Runs command lines, whether they come from the interactive prompt, a single SSH command or a script. */
 @Component(service = Shell.class)
-public final class Shell {
+public final class Shell implements Interpreter {
 
     /** Exit status: the operation failed. */
     public static final int FAILED = 1;
@@ -76,12 +76,8 @@ public final class Shell {
         renderer = new OutcomeRenderer(budget);
     }
 
-    /**
-     * Runs a command line and prints its output.
-     *
-     * @return the exit status: 0, {@link #FAILED} or {@link #USAGE_ERROR}
-     * @throws InterruptedException if a command was interrupted; the rest of the line does not run
-     */
+    /** Returns the exit status: 0, {@link #FAILED} or {@link #USAGE_ERROR}. */
+    @Override
     public int run(String text, ShellSession session) throws InterruptedException {
         ShellLine line;
         try {
@@ -308,7 +304,7 @@ public final class Shell {
         session.principal().require(entry.role(), () -> "'" + entry.name() + "'");
     }
 
-    /** Returns the output of {@code help} for these arguments. */
+    @Override
     public String help(List<String> typed, ShellSession session) {
         List<String> words = typed.subList(CommandIndex.countIgnoredWords(typed), typed.size());
         CommandIndex index = commandIndex();
@@ -318,7 +314,7 @@ public final class Shell {
         Optional<CommandIndex.Match> match = match(index, words);
         if (match.isPresent() && match.get().wordCount() == words.size()) {
             requireRole(match.get().entry(), session);
-            return withModel(match.get().entry(), model -> model.usage(session.width()));
+            return match.get().entry().withModel(model -> model.usage(session.width()));
         }
         List<CommandEntry> group = index.group(words, session.role());
         if (group.isEmpty()) {
@@ -333,7 +329,7 @@ public final class Shell {
                 + "and pipe them into grep, head, sort, tail, wc.\n";
     }
 
-    /** Returns the index of the current commands, including built-ins. */
+    @Override
     public CommandIndex commandIndex() {
         List<CommandEntry> entries = commands.entries();
         CachedIndex cached = cachedIndex;
@@ -344,13 +340,6 @@ public final class Shell {
             cachedIndex = cached;
         }
         return cached.index();
-    }
-
-    /** Applies a function to the picocli model of a command. */
-    public <T> T withModel(CommandEntry entry, Function<CommandModel, T> action) {
-        try (CommandEntry.Lease lease = entry.open()) {
-            return action.apply(lease.model());
-        }
     }
 
     /** Masks the secrets in a command line, for the history and the audit log. */
@@ -366,7 +355,7 @@ public final class Shell {
         CommandMasker.DeclaredSecrets declared = declaredSecrets.get(entry);
         if (declared == null) {
             try {
-                declared = withModel(entry, CommandMasker.DeclaredSecrets::of);
+                declared = entry.withModel(CommandMasker.DeclaredSecrets::of);
             } catch (SkepException e) {
                 return Optional.empty();
             }
@@ -386,7 +375,7 @@ public final class Shell {
     /** Runs instead of a command that was called with {@code --help}. */
     private record HelpText(String text) implements Builtin {
         @Override
-        public int run(ShellSession session, Shell shell) throws InterruptedException {
+        public int run(ShellSession session, Interpreter shell) throws InterruptedException {
             Pager.show(text, session);
             return 0;
         }

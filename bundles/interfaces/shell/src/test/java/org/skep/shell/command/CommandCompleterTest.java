@@ -1,4 +1,4 @@
-package org.skep.shell.repl;
+package org.skep.shell.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +11,7 @@ import org.skep.shell.line.ShellLine;
 class CommandCompleterTest {
 
     private final TestSession session = new TestSession();
-    private final CommandCompleter completions = new CommandCompleter(session.shell);
+    private final CommandCompleter completions = new CommandCompleter(session.shell::commandIndex);
 
     private Set<String> next(String typed, Role role) {
         return completions.candidates(ShellLine.parsePartial(typed), role);

@@ -1,4 +1,4 @@
-package org.skep.shell.repl;
+package org.skep.shell.command;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -6,14 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.skep.api.SkepException;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Role;
-import org.skep.shell.command.CommandEntry;
-import org.skep.shell.command.CommandIndex;
-import org.skep.shell.command.CommandModel;
 import org.skep.shell.line.ShellLine;
-import org.skep.shell.run.Shell;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -23,10 +20,10 @@ public final class CommandCompleter {
 
     private static final Set<String> FILTERS = Set.of("grep", "head", "sort", "tail", "wc");
 
-    private final Shell shell;
+    private final Supplier<CommandIndex> currentIndex;
 
-    public CommandCompleter(Shell shell) {
-        this.shell = shell;
+    public CommandCompleter(Supplier<CommandIndex> currentIndex) {
+        this.currentIndex = currentIndex;
     }
 
     /** Returns all candidates for the cursor position. They are not filtered by the prefix typed so far. */
@@ -38,7 +35,7 @@ public final class CommandCompleter {
     }
 
     private Set<String> candidates(List<String> words, String current, Role role) {
-        CommandIndex commandIndex = shell.commandIndex();
+        CommandIndex commandIndex = currentIndex.get();
         Set<String> next = new TreeSet<>();
         Optional<CommandIndex.Match> match = commandIndex.match(words);
         if (match.isEmpty() || match.get().wordCount() == words.size()) {
@@ -56,7 +53,7 @@ public final class CommandCompleter {
             return completeWatchedCommand(arguments, current, role);
         }
         try {
-            next.addAll(shell.withModel(entry, model -> completeArguments(model, arguments, current)));
+            next.addAll(entry.withModel(model -> completeArguments(model, arguments, current)));
         } catch (SkepException e) {
             return next;
         }
