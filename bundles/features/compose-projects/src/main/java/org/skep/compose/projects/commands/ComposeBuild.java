@@ -25,19 +25,14 @@ import org.skep.shell.commands.stack.LocalEngine;
 import org.skep.shell.commands.stack.ProjectProblems;
 import org.skep.shell.feature.Features;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code compose build}: builds the images of services that have a {@code build} section. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose build")
 @Needs(Permission.MANAGE_SERVICES)
 @Command(name = "build", description = "Build the images of services on this node")
-public final class ComposeBuild implements ShellCommand {
-
-    @Mixin
-    private ComposeProjectOptions project = new ComposeProjectOptions();
+public final class ComposeBuild extends ServicesCommand {
 
     @Option(names = "--no-cache", description = "Do not use the build cache")
     private boolean noCache;
@@ -56,10 +51,6 @@ public final class ComposeBuild implements ShellCommand {
         // Accepted for compatibility with Docker Compose.
     }
 
-    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
-    private List<String> services = List.of();
-
-    private final Control control;
     private final List<NodeImages> imageEngines;
     private final Features features;
 
@@ -68,7 +59,7 @@ public final class ComposeBuild implements ShellCommand {
             @Reference Control control,
             @Reference(policyOption = ReferencePolicyOption.GREEDY) List<NodeImages> imageEngines,
             @Reference Features features) {
-        this.control = control;
+        super(control);
         this.imageEngines = imageEngines;
         this.features = features;
     }

@@ -26,40 +26,32 @@ import org.skep.protocol.value.ByteSize;
 import org.skep.shell.commands.listing.TableText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** {@code compose images}: lists the images of a project's containers. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose images")
 @Needs(Permission.READ)
 @Command(name = "images", description = "List images used by the created containers")
-public final class ComposeImages implements ShellCommand {
-
-    @Mixin
-    private ComposeProjectOptions project = new ComposeProjectOptions();
+public final class ComposeImages extends ServicesCommand {
 
     @Mixin
     private ListOptions options = new ListOptions();
 
-    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
-    private List<String> services = List.of();
-
     private record Row(String imageId, String container, String repository, String tag, long bytes) {}
 
-    private final Control control;
     private final List<NodeImages> imageEngines;
 
     @Activate
     public ComposeImages(
             @Reference Control control,
             @Reference(policyOption = ReferencePolicyOption.GREEDY) List<NodeImages> imageEngines) {
-        this.control = control;
+        super(control);
         this.imageEngines = imageEngines;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        ProjectServices projectServices = new ProjectServices(control, project.name(session));
+        ProjectServices projectServices = projectServices(session);
         List<Row> rows = new ArrayList<>();
         for (Service service : projectServices.find(services)) {
             for (Task task : projectServices.newestTasks(service)) {

@@ -18,19 +18,14 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code compose kill}: kills the containers of services, or sends them another signal. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose kill")
 @Needs(Permission.MANAGE_SERVICES)
 @Command(name = "kill", description = "Force services to stop, or send them a signal")
-public final class ComposeKill implements ShellCommand {
-
-    @Mixin
-    private ComposeProjectOptions project = new ComposeProjectOptions();
+public final class ComposeKill extends ServicesCommand {
 
     @Option(
             names = {"-s", "--signal"},
@@ -39,10 +34,6 @@ public final class ComposeKill implements ShellCommand {
                     "Signal to send to the containers, such as SIGHUP (default: SIGKILL, which also stops the service)")
     private String signal = LocalContainers.KILL;
 
-    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
-    private List<String> services = List.of();
-
-    private final Control control;
     private final List<NodeContainers> containerEngines;
     private final InstantSource clock;
 
@@ -54,7 +45,7 @@ public final class ComposeKill implements ShellCommand {
     }
 
     ComposeKill(Control control, List<NodeContainers> containerEngines, InstantSource clock) {
-        this.control = control;
+        super(control);
         this.containerEngines = containerEngines;
         this.clock = clock;
     }

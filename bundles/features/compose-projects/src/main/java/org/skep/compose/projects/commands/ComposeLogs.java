@@ -1,7 +1,6 @@
 package org.skep.compose.projects.commands;
 
 import java.time.InstantSource;
-import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -19,17 +18,13 @@ import org.skep.shell.commands.log.LogQueryOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code compose logs}: prints the logs of a project's services. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose logs")
 @Needs(Permission.READ)
 @Command(name = "logs", description = "View output from services")
-public final class ComposeLogs implements ShellCommand {
-
-    @Mixin
-    private ComposeProjectOptions project = new ComposeProjectOptions();
+public final class ComposeLogs extends ServicesCommand {
 
     @Mixin
     private LogQueryOptions queryOptions = new LogQueryOptions();
@@ -42,10 +37,6 @@ public final class ComposeLogs implements ShellCommand {
     @Option(names = "--no-log-prefix", description = "Do not prefix lines with the container name")
     private boolean noLogPrefix;
 
-    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
-    private List<String> services = List.of();
-
-    private final Control control;
     private final InstantSource clock;
 
     @Activate
@@ -54,13 +45,13 @@ public final class ComposeLogs implements ShellCommand {
     }
 
     ComposeLogs(Control control, InstantSource clock) {
-        this.control = control;
+        super(control);
         this.clock = clock;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        ProjectServices projectServices = new ProjectServices(control, project.name(session));
+        ProjectServices projectServices = projectServices(session);
         new ProjectLogs(projectServices, session, !noLogPrefix, timestamps)
                 .print(projectServices.find(services), queryOptions.query(session, clock.instant()));
         return Outcome.done();

@@ -12,42 +12,31 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.compose.projects.LocalContainers;
-import org.skep.compose.projects.ProjectServices;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** {@code compose pause}: pauses the containers of services. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose pause")
 @Needs(Permission.MANAGE_SERVICES)
 @Command(name = "pause", description = "Pause services")
-public final class ComposePause implements ShellCommand {
+public final class ComposePause extends ServicesCommand {
 
-    @Mixin
-    private ComposeProjectOptions project = new ComposeProjectOptions();
-
-    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
-    private List<String> services = List.of();
-
-    private final Control control;
     private final List<NodeContainers> containerEngines;
 
     @Activate
     public ComposePause(
             @Reference Control control,
             @Reference(policyOption = ReferencePolicyOption.GREEDY) List<NodeContainers> containerEngines) {
-        this.control = control;
+        super(control);
         this.containerEngines = containerEngines;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        new LocalContainers(new ProjectServices(control, project.name(session)), containerEngines)
-                .setPaused(services, /* paused= */ true);
+        new LocalContainers(projectServices(session), containerEngines).setPaused(services, /* paused= */ true);
         return Outcome.done();
     }
 }

@@ -34,7 +34,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code compose ps}: lists the containers of a project. */
@@ -42,12 +41,9 @@ import picocli.CommandLine.Spec;
 @CommandName("compose ps")
 @Needs(Permission.READ)
 @Command(name = "ps", description = "List the containers of a project")
-public final class ComposePs implements ShellCommand {
+public final class ComposePs extends ServicesCommand {
 
     private static final int COMMAND_WIDTH = 20;
-
-    @Mixin
-    private ComposeProjectOptions project = new ComposeProjectOptions();
 
     @Mixin
     private ListOptions options = new ListOptions();
@@ -69,10 +65,6 @@ public final class ComposePs implements ShellCommand {
     @Option(names = "--filter", paramLabel = "KEY=VALUE", description = "Filter by a condition; the only key is status")
     private List<String> filters = List.of();
 
-    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
-    private List<String> services = List.of();
-
-    private final Control control;
     private final List<NodeContainers> containerEngines;
     private final InstantSource clock;
     private CommandSpec command;
@@ -85,7 +77,7 @@ public final class ComposePs implements ShellCommand {
     }
 
     ComposePs(Control control, List<NodeContainers> containerEngines, InstantSource clock) {
-        this.control = control;
+        super(control);
         this.containerEngines = containerEngines;
         this.clock = clock;
     }
@@ -99,7 +91,7 @@ public final class ComposePs implements ShellCommand {
     public Outcome run(Session session) throws InterruptedException {
         ContainerStates states = ContainerStates.of(containerEngines, clock.instant());
         Predicate<Task> filter = statusFilter(states);
-        ProjectServices projectServices = new ProjectServices(control, project.name(session));
+        ProjectServices projectServices = projectServices(session);
         List<Task> tasks = new ArrayList<>();
         // Only the newest task of each slot is listed. "stack ps" shows the task history.
         projectServices.find(services).forEach(service -> projectServices.newestTasks(service).stream()

@@ -24,19 +24,14 @@ import org.skep.shell.commands.stack.ProjectProblems;
 import org.skep.shell.commands.stack.StackImages;
 import org.skep.shell.feature.Features;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code compose pull}: pulls the images of a project's services. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose pull")
 @Needs(Permission.MANAGE_SERVICES)
 @Command(name = "pull", description = "Pull the images of services onto this node")
-public final class ComposePull implements ShellCommand {
-
-    @Mixin
-    private ComposeProjectOptions project = new ComposeProjectOptions();
+public final class ComposePull extends ServicesCommand {
 
     @Option(names = "--ignore-buildable", description = "Skip images that can be built")
     private boolean ignoreBuildable;
@@ -55,10 +50,6 @@ public final class ComposePull implements ShellCommand {
         // Accepted for compatibility with Docker Compose.
     }
 
-    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
-    private List<String> services = List.of();
-
-    private final Control control;
     private final List<NodeImages> imageEngines;
     private final Features features;
 
@@ -67,7 +58,7 @@ public final class ComposePull implements ShellCommand {
             @Reference Control control,
             @Reference(policyOption = ReferencePolicyOption.GREEDY) List<NodeImages> imageEngines,
             @Reference Features features) {
-        this.control = control;
+        super(control);
         this.imageEngines = imageEngines;
         this.features = features;
     }

@@ -19,17 +19,13 @@ import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code compose restart}: stops services and starts their containers again. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose restart")
 @Needs(Permission.MANAGE_SERVICES)
 @Command(name = "restart", description = "Restart services")
-public final class ComposeRestart implements ShellCommand {
-
-    @Mixin
-    private ComposeProjectOptions project = new ComposeProjectOptions();
+public final class ComposeRestart extends ServicesCommand {
 
     @Mixin
     private StopTimeoutOption stopTimeout = new StopTimeoutOption();
@@ -37,10 +33,6 @@ public final class ComposeRestart implements ShellCommand {
     @Option(names = "--no-deps", description = "Do not restart dependent services")
     private boolean noDeps;
 
-    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
-    private List<String> services = List.of();
-
-    private final Control control;
     private final List<NodeContainers> containerEngines;
     private final InstantSource clock;
 
@@ -52,7 +44,7 @@ public final class ComposeRestart implements ShellCommand {
     }
 
     ComposeRestart(Control control, List<NodeContainers> containerEngines, InstantSource clock) {
-        this.control = control;
+        super(control);
         this.containerEngines = containerEngines;
         this.clock = clock;
     }

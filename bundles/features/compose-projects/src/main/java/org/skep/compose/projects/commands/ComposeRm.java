@@ -20,19 +20,14 @@ import org.skep.control.access.Permission;
 import org.skep.protocol.Service;
 import org.skep.shell.commands.Confirmation;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code compose rm}: removes stopped services. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose rm")
 @Needs(Permission.MANAGE_SERVICES)
 @Command(name = "rm", description = "Remove stopped services")
-public final class ComposeRm implements ShellCommand {
-
-    @Mixin
-    private ComposeProjectOptions project = new ComposeProjectOptions();
+public final class ComposeRm extends ServicesCommand {
 
     @Option(
             names = {"-f", "--force"},
@@ -44,10 +39,6 @@ public final class ComposeRm implements ShellCommand {
             description = "Stop the services before removing them")
     private boolean stop;
 
-    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
-    private List<String> services = List.of();
-
-    private final Control control;
     private final InstantSource clock;
 
     @Activate
@@ -56,13 +47,13 @@ public final class ComposeRm implements ShellCommand {
     }
 
     ComposeRm(Control control, InstantSource clock) {
-        this.control = control;
+        super(control);
         this.clock = clock;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        ProjectServices projectServices = new ProjectServices(control, project.name(session));
+        ProjectServices projectServices = projectServices(session);
         ComposeProjects projects = new ComposeProjects(control, clock, session);
         if (stop) {
             projects.stop(projectServices.project(), services, Optional.empty());

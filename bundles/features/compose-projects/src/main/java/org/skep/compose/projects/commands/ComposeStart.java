@@ -1,7 +1,6 @@
 package org.skep.compose.projects.commands;
 
 import java.time.InstantSource;
-import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -15,23 +14,14 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** {@code compose start}: starts services that were stopped or have exited. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose start")
 @Needs(Permission.MANAGE_SERVICES)
 @Command(name = "start", description = "Start services that were stopped or have exited")
-public final class ComposeStart implements ShellCommand {
+public final class ComposeStart extends ServicesCommand {
 
-    @Mixin
-    private ComposeProjectOptions project = new ComposeProjectOptions();
-
-    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
-    private List<String> services = List.of();
-
-    private final Control control;
     private final InstantSource clock;
 
     @Activate
@@ -40,7 +30,7 @@ public final class ComposeStart implements ShellCommand {
     }
 
     ComposeStart(Control control, InstantSource clock) {
-        this.control = control;
+        super(control);
         this.clock = clock;
     }
 

@@ -18,25 +18,17 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** {@code compose stop}: stops services, and keeps their containers for {@code compose start}. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose stop")
 @Needs(Permission.MANAGE_SERVICES)
 @Command(name = "stop", description = "Stop services without removing them")
-public final class ComposeStop implements ShellCommand {
-
-    @Mixin
-    private ComposeProjectOptions project = new ComposeProjectOptions();
+public final class ComposeStop extends ServicesCommand {
 
     @Mixin
     private StopTimeoutOption stopTimeout = new StopTimeoutOption();
 
-    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
-    private List<String> services = List.of();
-
-    private final Control control;
     private final List<NodeContainers> containerEngines;
     private final InstantSource clock;
 
@@ -48,7 +40,7 @@ public final class ComposeStop implements ShellCommand {
     }
 
     ComposeStop(Control control, List<NodeContainers> containerEngines, InstantSource clock) {
-        this.control = control;
+        super(control);
         this.containerEngines = containerEngines;
         this.clock = clock;
     }

@@ -22,40 +22,32 @@ import org.skep.control.access.Permission;
 import org.skep.protocol.Task;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** {@code compose top}: lists the processes in a project's containers. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose top")
 @Needs(Permission.READ)
 @Command(name = "top", description = "Display the running processes")
-public final class ComposeTop implements ShellCommand {
-
-    @Mixin
-    private ComposeProjectOptions project = new ComposeProjectOptions();
+public final class ComposeTop extends ServicesCommand {
 
     @Mixin
     private ListOptions options = new ListOptions();
 
-    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
-    private List<String> services = List.of();
-
     private record Row(String service, long slot, List<String> values) {}
 
-    private final Control control;
     private final List<NodeContainers> containerEngines;
 
     @Activate
     public ComposeTop(
             @Reference Control control,
             @Reference(policyOption = ReferencePolicyOption.GREEDY) List<NodeContainers> containerEngines) {
-        this.control = control;
+        super(control);
         this.containerEngines = containerEngines;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        ProjectServices projectServices = new ProjectServices(control, project.name(session));
+        ProjectServices projectServices = projectServices(session);
         LocalContainers containers = new LocalContainers(projectServices, containerEngines);
         List<Row> rows = new ArrayList<>();
         List<String> titles = List.of();

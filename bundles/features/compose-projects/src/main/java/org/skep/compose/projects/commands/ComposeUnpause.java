@@ -12,42 +12,31 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.compose.projects.LocalContainers;
-import org.skep.compose.projects.ProjectServices;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** {@code compose unpause}: resumes paused services. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("compose unpause")
 @Needs(Permission.MANAGE_SERVICES)
 @Command(name = "unpause", description = "Unpause services")
-public final class ComposeUnpause implements ShellCommand {
+public final class ComposeUnpause extends ServicesCommand {
 
-    @Mixin
-    private ComposeProjectOptions project = new ComposeProjectOptions();
-
-    @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
-    private List<String> services = List.of();
-
-    private final Control control;
     private final List<NodeContainers> containerEngines;
 
     @Activate
     public ComposeUnpause(
             @Reference Control control,
             @Reference(policyOption = ReferencePolicyOption.GREEDY) List<NodeContainers> containerEngines) {
-        this.control = control;
+        super(control);
         this.containerEngines = containerEngines;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        new LocalContainers(new ProjectServices(control, project.name(session)), containerEngines)
-                .setPaused(services, /* paused= */ false);
+        new LocalContainers(projectServices(session), containerEngines).setPaused(services, /* paused= */ false);
         return Outcome.done();
     }
 }
