@@ -49,8 +49,11 @@ class ArchitectureIT {
             Map.entry("org.skep.plugins", Set.of("api")),
             Map.entry("org.skep.jobs", Set.of("api")),
             Map.entry("org.skep.builds", Set.of("protocol", "api", "compose", "control", "images", "shell")),
-            Map.entry("org.skep.compose.projects", Set.of("protocol", "api", "compose", "control", "shell", "template")),
-            Map.entry("org.skep.migration", Set.of("protocol", "api", "control", "docker.json", "http", "shell", "template")),
+            Map.entry(
+                    "org.skep.compose.projects", Set.of("protocol", "api", "compose", "control", "shell", "template")),
+            Map.entry(
+                    "org.skep.migration",
+                    Set.of("protocol", "api", "control", "docker.json", "http", "shell", "template")),
             Map.entry("org.skep.provisioning", Set.of("protocol", "api", "control", "shell")),
             Map.entry("org.skep.alerts", Set.of("api")),
             Map.entry("org.skep.ingress", Set.of("api")),
@@ -72,7 +75,8 @@ class ArchitectureIT {
                             "docker.json",
                             "shell",
                             "plugins",
-                            "images", "template")));
+                            "images",
+                            "template")));
 
     static Stream<Path> skepBundles() {
         return Stream.concat(
