@@ -1,10 +1,10 @@
 package org.skep.migration;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import org.skep.api.SkepException;
+import org.skep.shell.commands.progress.WaitLoop;
 
 /** Repeats checks and requests until they succeed or time out. */
 record Poller(InstantSource clock, Sleeper sleeper) {
@@ -36,18 +36,16 @@ record Poller(InstantSource clock, Sleeper sleeper) {
 
     /** Returns the conditions that are not met at the timeout. A failed check counts as such a condition. */
     List<String> poll(Duration timeout, Check check) throws InterruptedException {
-        Instant deadline = clock.instant().plus(timeout);
-        while (true) {
-            List<String> pending;
-            try {
-                pending = check.pending();
-            } catch (SkepException e) {
-                pending = List.of(e.getMessage());
-            }
-            if (pending.isEmpty() || !clock.instant().isBefore(deadline)) {
-                return pending;
-            }
-            sleeper.sleep(INTERVAL);
+        return new WaitLoop<>(() -> pending(check), pending -> sleeper.sleep(INTERVAL))
+                .deadline(clock, clock.instant().plus(timeout))
+                .until(List::isEmpty);
+    }
+
+    private static List<String> pending(Check check) throws InterruptedException {
+        try {
+            return check.pending();
+        } catch (SkepException e) {
+            return List.of(e.getMessage());
         }
     }
 

@@ -1,12 +1,14 @@
 package org.skep.provisioning;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.protocol.NodeRole;
 import org.skep.shell.commands.node.NodeEdits;
+import org.skep.shell.commands.progress.WaitLoop;
 
 /**
  * Stores the SSH address of a provisioned node in a label, and promotes the node if requested.
@@ -25,13 +27,16 @@ record NodeRegistration(Control control, boolean manager, Duration timeout) {
 
     /** @throws SkepException {@code NODE_REMOVED}, or the error that still prevents the promotion after the timeout */
     void register(String nodeId, SshAddress address) throws InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (!tryRegister(nodeId, address, System.nanoTime() - deadline >= 0)) {
-            Thread.sleep(RETRY_INTERVAL.toMillis());
+        Optional<SkepException> failure = WaitLoop.every(RETRY_INTERVAL, () -> tryRegister(nodeId, address))
+                .timeout(timeout)
+                .until(error -> error.isEmpty()
+                        || !TRANSIENT_ERRORS.contains(error.get().code()));
+        if (failure.isPresent()) {
+            throw failure.get();
         }
     }
 
-    private boolean tryRegister(String nodeId, SshAddress address, boolean lastAttempt) {
+    private Optional<SkepException> tryRegister(String nodeId, SshAddress address) {
         try {
             NodeEdits.update(control, nodeId, spec -> {
                 spec.getAnnotationsBuilder().putLabels(NodeProvisioner.SSH_ADDRESS_LABEL, address.toString());
@@ -40,7 +45,7 @@ record NodeRegistration(Control control, boolean manager, Duration timeout) {
                     spec.setDesiredRole(NodeRole.NODE_ROLE_MANAGER);
                 }
             });
-            return true;
+            return Optional.empty();
         } catch (SkepException e) {
             if (e.code().equals(ErrorCodes.NOT_FOUND)) {
                 throw SkepException.state(
@@ -48,10 +53,7 @@ record NodeRegistration(Control control, boolean manager, Duration timeout) {
                         address.host() + ": the host is node " + nodeId + ", which has been removed from the swarm",
                         "run 'skep swarm leave --force' on the host first");
             }
-            if (lastAttempt || !TRANSIENT_ERRORS.contains(e.code())) {
-                throw e;
-            }
-            return false;
+            return Optional.of(e);
         }
     }
 }

@@ -3,6 +3,7 @@ package org.skep.shell.commands.node;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -25,23 +26,14 @@ import org.skep.protocol.volume.VolumeMove;
 import org.skep.shell.commands.listing.NaturalOrder;
 import org.skep.shell.commands.progress.ProgressDisplay;
 import org.skep.shell.commands.progress.ProgressLine;
+import org.skep.shell.commands.progress.WaitLoop;
 import org.skep.shell.commands.volume.VolumeMoveProgress;
 
 /** Waits until a drained node has no tasks and its volumes have moved, and shows the progress. */
-final class DrainProgress {
+record DrainProgress(Control control, InstantSource clock, Session session) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final int MAX_LISTED_TASKS = 10;
-
-    private final Control control;
-    private final InstantSource clock;
-    private final Session session;
-
-    DrainProgress(Control control, InstantSource clock, Session session) {
-        this.control = control;
-        this.clock = clock;
-        this.session = session;
-    }
 
     /**
      * @param node the node as the drain has stored it
@@ -50,52 +42,61 @@ final class DrainProgress {
      * @throws StillRunning if the user interrupts the wait
      */
     void await(Node node, String name, Optional<Duration> timeout) throws InterruptedException {
-        String id = node.getId();
-        Instant start = clock.instant();
         ProgressDisplay display = ProgressDisplay.forSession(session);
-        int total = 0;
-        try {
-            while (true) {
-                List<Task> remaining = remainingTasks(id);
-                List<Volume> volumes = control.volumes().list();
-                List<Volume> moving = volumes.stream()
-                        .filter(volume -> (VolumeLocations.isMoving(volume) || awaitsRetry(volume.getMove()))
-                                && volume.getMove().getFromNodeId().equals(id))
-                        .toList();
-                // Other moves finish first, so that the error describes the final state.
-                if (moving.isEmpty() && !node.getSpec().getForceDrain()) {
-                    requireNoFailedMove(id, name, volumes);
-                }
-                if (remaining.isEmpty() && moving.isEmpty()) {
-                    warnAboutData(id, name, volumes);
-                    return;
-                }
-                total = Math.max(total, remaining.size());
-                String line =
-                        remaining.size() + " of " + total + (total == 1 ? " task" : " tasks") + " still on " + name;
-                display.show(Stream.concat(
-                                Stream.of(new ProgressLine(name, line, line)),
-                                moving.stream()
-                                        .filter(VolumeLocations::isMoving)
-                                        .map(volume -> VolumeMoveProgress.line(Names.of(volume), volume.getMove())))
-                        .toList());
-                if (timeout.isPresent()
-                        && Duration.between(start, clock.instant()).compareTo(timeout.get()) >= 0) {
-                    throw remaining.isEmpty()
-                            ? SkepException.state(
-                                    "NOT_DRAINED",
-                                    "volume " + Names.of(moving.get(0)) + " is still on " + name + " after "
-                                            + GoDuration.print(timeout.get()),
-                                    "the node is still draining")
-                            : timeoutError(name, remaining, timeout.get());
-                }
-                Thread.sleep(POLL_INTERVAL.toMillis());
-            }
-        } catch (InterruptedException e) {
-            throw new StillRunning("Node " + name
-                    + " is still draining in the background.\nUse `node ps " + name
-                    + "` to check progress.");
+        IntSummaryStatistics taskCounts = new IntSummaryStatistics();
+        State state = WaitLoop.every(POLL_INTERVAL, () -> read(node, name))
+                .deadline(clock, timeout.map(clock.instant()::plus).orElse(Instant.MAX))
+                .progress(current -> {
+                    taskCounts.accept(current.remaining().size());
+                    if (!current.isDrained()) {
+                        display.show(lines(name, current, taskCounts.getMax()));
+                    }
+                })
+                .detachedMessage("Node " + name + " is still draining in the background.\nUse `node ps " + name
+                        + "` to check progress.")
+                .until(State::isDrained);
+        if (!state.remaining().isEmpty()) {
+            throw timeoutError(name, state.remaining(), timeout.orElseThrow());
         }
+        if (!state.moving().isEmpty()) {
+            throw SkepException.state(
+                    "NOT_DRAINED",
+                    "volume " + Names.of(state.moving().get(0)) + " is still on " + name + " after "
+                            + GoDuration.print(timeout.orElseThrow()),
+                    "the node is still draining");
+        }
+        warnAboutData(node.getId(), name, state.volumes());
+    }
+
+    private record State(List<Task> remaining, List<Volume> volumes, List<Volume> moving) {
+        boolean isDrained() {
+            return remaining.isEmpty() && moving.isEmpty();
+        }
+    }
+
+    private State read(Node node, String name) {
+        List<Task> remaining = remainingTasks(node.getId());
+        List<Volume> volumes = control.volumes().list();
+        List<Volume> moving = volumes.stream()
+                .filter(volume -> (VolumeLocations.isMoving(volume) || awaitsRetry(volume.getMove()))
+                        && volume.getMove().getFromNodeId().equals(node.getId()))
+                .toList();
+        // Other moves finish first, so that the error describes the final state.
+        if (moving.isEmpty() && !node.getSpec().getForceDrain()) {
+            requireNoFailedMove(node.getId(), name, volumes);
+        }
+        return new State(remaining, volumes, moving);
+    }
+
+    private static List<ProgressLine> lines(String name, State state, int total) {
+        String line =
+                state.remaining().size() + " of " + total + (total == 1 ? " task" : " tasks") + " still on " + name;
+        return Stream.concat(
+                        Stream.of(new ProgressLine(name, line, line)),
+                        state.moving().stream()
+                                .filter(VolumeLocations::isMoving)
+                                .map(volume -> VolumeMoveProgress.line(Names.of(volume), volume.getMove())))
+                .toList();
     }
 
     private static boolean awaitsRetry(VolumeMove move) {

@@ -2,11 +2,13 @@ package org.skep.shell.commands.node;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.RaftMemberStatus.Reachability;
+import org.skep.shell.commands.progress.WaitLoop;
 
 /** A promotion or demotion of a node that is in progress. */
 public record RoleChange(Control control, String nodeId, NodeRole role) {
@@ -30,22 +32,16 @@ public record RoleChange(Control control, String nodeId, NodeRole role) {
      *     timeout; otherwise empty
      */
     Optional<String> await(Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
         try {
             // A node cannot watch its own demotion, because a worker cannot read the cluster state.
             if (control.nodes().get("self").getId().equals(nodeId)) {
                 return Optional.empty();
             }
-            while (true) {
-                Node node = control.nodes().get(nodeId);
-                if (node.getSpec().getDesiredRole() != role || !isInProgress(node)) {
-                    return Optional.empty();
-                }
-                if (System.nanoTime() >= deadline) {
-                    return Optional.of(node.getStatus().getMessage()).filter(reason -> !reason.isEmpty());
-                }
-                Thread.sleep(POLL_INTERVAL.toMillis());
-            }
+            Predicate<Node> ended = node -> node.getSpec().getDesiredRole() != role || !isInProgress(node);
+            Node last = WaitLoop.every(POLL_INTERVAL, () -> control.nodes().get(nodeId))
+                    .timeout(timeout)
+                    .until(ended);
+            return Optional.of(last.getStatus().getMessage()).filter(reason -> !ended.test(last) && !reason.isEmpty());
         } catch (SkepException e) {
             // The lookup can fail if the demoted node was the leader. Stop waiting, because the role change completes
             // without this command.

@@ -2,13 +2,13 @@ package org.skep.shell.commands.plugin;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.control.Control;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.shell.commands.plugin.PluginNodeStatus.State;
+import org.skep.shell.commands.progress.WaitLoop;
 import picocli.CommandLine.Option;
 
 /**
@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 public final class PluginWaitOptions {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final long POLL_INTERVAL_MILLIS = 200;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     @Option(
             names = {"-d", "--detach"},
@@ -31,16 +31,14 @@ public final class PluginWaitOptions {
      */
     Outcome await(Control control, SwarmPlugin plugin) throws InterruptedException {
         String nameAndVersion = plugin.getName() + " " + plugin.getVersion();
-        List<PluginNodeStatus> statuses =
-                PluginNodeStatus.of(plugin, control.nodes().list());
+        List<PluginNodeStatus> statuses = WaitLoop.every(
+                        POLL_INTERVAL,
+                        () -> PluginNodeStatus.of(plugin, control.nodes().list()))
+                .timeout(TIMEOUT)
+                .until(current -> detach || current.stream().noneMatch(status -> status.state() == State.PENDING));
         if (detach) {
             return Outcome.text(nameAndVersion + " is being installed on " + statuses.size()
                     + (statuses.size() == 1 ? " node" : " nodes"));
-        }
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (statuses.stream().anyMatch(status -> status.state() == State.PENDING) && System.nanoTime() < deadline) {
-            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
-            statuses = PluginNodeStatus.of(plugin, control.nodes().list());
         }
         String summary = nameAndVersion + " runs on "
                 + PluginNodeStatus.formatRunningCount(statuses).replace("/", " of ") + " nodes";

@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
@@ -68,27 +69,28 @@ public final class ServiceWaiter {
      */
     public void awaitRemoved(Service service, Session session) throws InterruptedException {
         DownNodes downNodes = new DownNodes(control);
-        while (true) {
-            List<Task> remainingTasks = control.tasks().allOfService(service.getId());
-            boolean serviceExists =
-                    find(() -> control.services().get(service.getId())).isPresent();
-            if (!serviceExists
-                    && remainingTasks.stream().map(Task::getNodeId).distinct().allMatch(downNodes::contains)) {
-                downNodes.warn(remainingTasks, session);
-                return;
-            }
-            int taskCount = remainingTasks.size();
-            if (!clock.instant().isBefore(deadline)) {
-                throw timedOut(
-                        service,
-                        "been removed",
-                        serviceExists
-                                ? "the service still exists"
-                                : taskCount + (taskCount == 1 ? " task is" : " tasks are") + " still present",
-                        serviceExists ? "remove it with \"service rm " + Names.of(service) + "\"" : "");
-            }
-            Thread.sleep(POLL_INTERVAL.toMillis());
+        record Remains(List<Task> tasks, boolean serviceExists) {}
+        Predicate<Remains> gone = remains -> !remains.serviceExists()
+                && remains.tasks().stream().map(Task::getNodeId).distinct().allMatch(downNodes::contains);
+        Remains last = WaitLoop.every(
+                        POLL_INTERVAL,
+                        () -> new Remains(
+                                control.tasks().allOfService(service.getId()),
+                                find(() -> control.services().get(service.getId()))
+                                        .isPresent()))
+                .deadline(clock, deadline)
+                .until(gone);
+        if (!gone.test(last)) {
+            int taskCount = last.tasks().size();
+            throw timedOut(
+                    service,
+                    "been removed",
+                    last.serviceExists()
+                            ? "the service still exists"
+                            : taskCount + (taskCount == 1 ? " task is" : " tasks are") + " still present",
+                    last.serviceExists() ? "remove it with \"service rm " + Names.of(service) + "\"" : "");
         }
+        downNodes.warn(last.tasks(), session);
     }
 
     /** Waits for the removal of each service that {@code changes} lists. Only the change of a service has an ID. */

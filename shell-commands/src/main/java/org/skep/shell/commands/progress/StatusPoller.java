@@ -52,15 +52,15 @@ public record StatusPoller(Control control, InstantSource clock) {
             for (Map.Entry<String, Goal> goal : goals.entrySet()) {
                 watches.add(watch(goal.getKey(), goal.getValue(), tracker, options.deadline()));
             }
-            while (true) {
-                watchDependencies(tracker, watches, options.deadline());
-                DeploymentStatus status = tracker.status(clock.instant());
-                progress.accept(status);
-                if (status.result() != DeploymentStatus.Result.IN_PROGRESS) {
-                    return status;
-                }
-                poll(tracker, watches, watches.size() > 1 ? POLL_INTERVAL : nextPollTimeout(status));
-            }
+            return new WaitLoop<DeploymentStatus>(
+                            () -> {
+                                watchDependencies(tracker, watches, options.deadline());
+                                return tracker.status(clock.instant());
+                            },
+                            status -> poll(
+                                    tracker, watches, watches.size() > 1 ? POLL_INTERVAL : nextPollTimeout(status)))
+                    .progress(progress)
+                    .until(status -> status.result() != DeploymentStatus.Result.IN_PROGRESS);
         } finally {
             watches.forEach(watch -> watch.subscription().close());
         }

@@ -18,20 +18,16 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.Rebalancer.Move;
 import org.skep.shell.commands.progress.ProgressDisplay;
 import org.skep.shell.commands.progress.ProgressLine;
+import org.skep.shell.commands.progress.WaitLoop;
 
 /** Waits until rebalanced tasks have moved, and shows the progress. */
-final class RebalanceProgress {
+record RebalanceProgress(Control control, Session session, List<Move> moves, Function<Move, String> taskNameOf) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     /** The poll interval when there are too many moves to list individually. */
     private static final Duration SLOW_POLL_INTERVAL = Duration.ofSeconds(2);
 
     private static final int MAX_LISTED_MOVES = 20;
-
-    private final Control control;
-    private final Session session;
-    private final List<Move> moves;
-    private final Function<Move, String> taskNameOf;
 
     /** The progress of one move. STAYED means that the move failed or was abandoned. */
     private enum Stage {
@@ -49,33 +45,18 @@ final class RebalanceProgress {
         }
     }
 
-    RebalanceProgress(Control control, Session session, List<Move> moves, Function<Move, String> taskNameOf) {
-        this.control = control;
-        this.session = session;
-        this.moves = moves;
-        this.taskNameOf = taskNameOf;
-    }
-
     /**
      * @throws SkepException {@code NOT_MOVED} with the tasks that did not move
      * @throws StillRunning if the user interrupts the wait
      */
     void await() throws InterruptedException {
         ProgressDisplay display = ProgressDisplay.forSession(session);
-        try {
-            while (true) {
-                Map<Move, Stage> stages = stages();
-                display.show(lines(stages));
-                if (stages.values().stream().allMatch(stage -> stage == Stage.MOVED || stage == Stage.STAYED)) {
-                    failIfNotMoved(stages);
-                    return;
-                }
-                Thread.sleep((moves.size() > MAX_LISTED_MOVES ? SLOW_POLL_INTERVAL : POLL_INTERVAL).toMillis());
-            }
-        } catch (InterruptedException e) {
-            throw new StillRunning(
-                    "The tasks continue to move in the background.\nUse `node ps` or `service ps` to check progress.");
-        }
+        failIfNotMoved(
+                WaitLoop.every(moves.size() > MAX_LISTED_MOVES ? SLOW_POLL_INTERVAL : POLL_INTERVAL, this::stages)
+                        .progress(stages -> display.show(lines(stages)))
+                        .detachedMessage(
+                                "The tasks continue to move in the background.\nUse `node ps` or `service ps` to check progress.")
+                        .until(stages -> !stages.containsValue(Stage.WAITING) && !stages.containsValue(Stage.MOVING)));
     }
 
     private Map<Move, Stage> stages() {

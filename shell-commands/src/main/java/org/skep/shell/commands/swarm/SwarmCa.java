@@ -11,7 +11,6 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
-import org.skep.api.command.StillRunning;
 import org.skep.control.Clusters;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
@@ -20,6 +19,7 @@ import org.skep.shell.commands.TextFile;
 import org.skep.shell.commands.flag.UnsupportedFlags;
 import org.skep.shell.commands.progress.ProgressDisplay;
 import org.skep.shell.commands.progress.ProgressLine;
+import org.skep.shell.commands.progress.WaitLoop;
 import org.skep.shell.commands.value.DurationConverter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -124,25 +124,18 @@ public final class SwarmCa implements ShellCommand {
 
     private void await(Session session) throws InterruptedException {
         ProgressDisplay display = quiet ? ProgressDisplay.NONE : ProgressDisplay.forSession(session);
-        try {
-            Clusters.Rotation rotation = control.clusters().rotation();
-            while (rotation.underWay()) {
-                display.show(List.of(line(rotation)));
-                Thread.sleep(POLL_INTERVAL.toMillis());
-                rotation = control.clusters().rotation();
-            }
-            // The rotation has finished, so show all nodes as rotated.
-            display.show(List.of(line(new Clusters.Rotation(false, rotation.nodes(), rotation.nodes()))));
-        } catch (InterruptedException e) {
-            throw new StillRunning(
-                    "Operation continuing in background.\nUse `info` to see whether it is still in progress.");
-        }
+        WaitLoop.every(POLL_INTERVAL, () -> control.clusters().rotation())
+                .progress(rotation -> display.show(List.of(line(rotation))))
+                .detachedMessage(
+                        "Operation continuing in background.\nUse `info` to see whether it is still in progress.")
+                .until(rotation -> !rotation.underWay());
     }
 
     private static ProgressLine line(Clusters.Rotation rotation) {
         String label = "rotated TLS certificates";
-        String count = rotation.rotatedNodes() + "/" + rotation.nodes() + " nodes";
-        int filledWidth = rotation.nodes() == 0 ? 0 : BAR_WIDTH * rotation.rotatedNodes() / rotation.nodes();
+        int rotated = rotation.underWay() ? rotation.rotatedNodes() : rotation.nodes();
+        String count = rotated + "/" + rotation.nodes() + " nodes";
+        int filledWidth = rotation.nodes() == 0 ? 0 : BAR_WIDTH * rotated / rotation.nodes();
         String bar = "[" + "=".repeat(filledWidth) + ">" + " ".repeat(BAR_WIDTH - filledWidth) + "]";
         return new ProgressLine(label, label + ":  " + bar + " " + count, label + ": " + count);
     }

@@ -16,6 +16,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
+import org.skep.shell.commands.progress.WaitLoop;
 
 /**
  * Streams the logs of services until their containers have exited.
@@ -42,9 +43,8 @@ public record LogAttachment(ProjectServices projectServices, Session session, bo
         logThread.start();
         try {
             Set<String> reportedTaskIds = new HashSet<>();
-            while (!reportExitsAndCheckDone(services(serviceIds), startTime, abortOnExit, reportedTaskIds)) {
-                Thread.sleep(POLL_INTERVAL.toMillis());
-            }
+            WaitLoop.every(POLL_INTERVAL, () -> services(serviceIds))
+                    .until(services -> reportExitsAndCheckDone(services, startTime, abortOnExit, reportedTaskIds));
             Thread.sleep(LOG_DRAIN_TIME.toMillis());
         } finally {
             logThread.interrupt();

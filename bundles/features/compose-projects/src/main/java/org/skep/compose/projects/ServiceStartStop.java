@@ -1,7 +1,6 @@
 package org.skep.compose.projects;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +16,7 @@ import org.skep.protocol.Task;
 import org.skep.shell.commands.ConflictRetry;
 import org.skep.shell.commands.progress.DownNodes;
 import org.skep.shell.commands.progress.StackConvergence;
+import org.skep.shell.commands.progress.WaitLoop;
 import org.skep.shell.commands.service.Requesters;
 
 /**
@@ -48,21 +48,15 @@ record ServiceStartStop(Control control, InstantSource clock, Session session) {
 
     /** @return false if a service is still running after the timeout */
     boolean awaitStopped(List<Service> services, Duration timeout) throws InterruptedException {
-        Instant deadline = clock.instant().plus(timeout);
-        while (services.stream().anyMatch(this::hasLiveTasks)) {
-            if (!clock.instant().isBefore(deadline)) {
-                return false;
-            }
-            Thread.sleep(POLL_INTERVAL.toMillis());
-        }
-        return true;
+        return WaitLoop.every(POLL_INTERVAL, () -> services.stream().noneMatch(this::hasLiveTasks))
+                .deadline(clock, clock.instant().plus(timeout))
+                .until(stopped -> stopped);
     }
 
     /** Waits until none of these services has a running task, and warns about tasks on nodes that are down. */
     void awaitStopped(List<Service> services) throws InterruptedException {
-        while (services.stream().anyMatch(this::hasLiveTasks)) {
-            Thread.sleep(POLL_INTERVAL.toMillis());
-        }
+        WaitLoop.every(POLL_INTERVAL, () -> services.stream().noneMatch(this::hasLiveTasks))
+                .until(stopped -> stopped);
         DownNodes down = new DownNodes(control);
         for (Service service : services) {
             List<Task> tasksOnDownNodes = control.tasks().allOfService(service.getId()).stream()
