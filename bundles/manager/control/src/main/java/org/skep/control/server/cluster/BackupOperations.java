@@ -13,13 +13,14 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.api.swarm.RestoreOptOut;
+import org.skep.control.server.ControlMethods;
+import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.StoredContent;
-import org.skep.control.server.extension.PluginCommitter;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.network.RoutingMeshValidator;
 import org.skep.control.server.service.PlacementStrategyRegistry;
@@ -44,14 +45,14 @@ import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackChange;
-import org.skep.store.Inventory;
 import org.skep.store.Revisions;
 import org.skep.store.Transaction;
 import org.skep.store.View;
+import org.skep.store.backup.Inventory;
 
 /** Exports the cluster state for backups and restores objects from a backup. */
-@Component(service = BackupOperations.class)
-public final class BackupOperations {
+@Component
+public final class BackupOperations implements ControlMethods {
 
     private final ManagerStore store;
     private final NetworkOperations networks;
@@ -72,6 +73,7 @@ public final class BackupOperations {
                 strategies, new RoutingMeshValidator(drivers), new VolumeMountValidator(drivers), Clock.systemUTC());
     }
 
+    @Override
     public void register(MethodBindings api) {
         api.addList(
                 ControlGrpc.getListObjectsMethod(),
@@ -137,7 +139,7 @@ public final class BackupOperations {
             if (!PluginResources.isEvents(resource)
                     && (PluginResources.isReserved(resource) || !optedOut.contains(resource.getOwner()))
                     && tx.pluginResources().get(resource.getId()).isEmpty()) {
-                PluginCommitter.requireFeatureLevel(tx);
+                new FeatureLevelCheck(tx).requireExtensions();
                 tx.create(resource);
                 changes.add(StackChange.newBuilder()
                         .setAction(StackChange.Action.CREATE)
