@@ -29,7 +29,7 @@ class ArchitectureIT {
             Map.entry("org.skep.grpc", Set.of()),
             Map.entry("org.skep.rpc", Set.of("protocol", "api", "store")),
             Map.entry("org.skep.files", Set.of("protocol", "api", "store", "rpc")),
-            Map.entry("org.skep.images", Set.of("protocol", "api", "store", "rpc", "http")),
+            Map.entry("org.skep.images", Set.of("protocol", "api", "store", "rpc", "files", "http")),
             Map.entry("org.skep.pki", Set.of("protocol", "api", "store", "rpc")),
             Map.entry("org.skep.control", Set.of("protocol", "api", "store", "files", "pki", "rpc", "template")),
             Map.entry("org.skep.plugin.host", Set.of("protocol", "api", "store", "control", "control.server")),

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.protocol.file.FileRequest;
-import org.skep.rpc.Download.PendingChunk;
+import org.skep.rpc.ChunkReader.PendingChunk;
 
 class DownloadTest {
 

@@ -6,8 +6,8 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.protocol.file.FileRequest;
 import org.skep.protocol.session.WorkerSession;
+import org.skep.rpc.ChunkReader.PendingChunk;
 import org.skep.rpc.Download;
-import org.skep.rpc.Download.PendingChunk;
 
 /** Reads plug-in jars and release archives from the manager of the current session. */
 public record ArtifactFetcher(WorkerSession session) implements Download.Source {

@@ -1,19 +1,13 @@
 package org.skep.images.internal;
 
-import com.google.protobuf.UnsafeByteOperations;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -31,12 +25,11 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.skep.api.SkepException;
-import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
-import org.skep.api.runtime.SwarmImageName;
 import org.skep.api.util.Sha256;
+import org.skep.files.DigestDirectory;
+import org.skep.protocol.file.FileReference;
 import org.skep.protocol.image.BlobChunk;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,13 +45,11 @@ final class BlobDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger(BlobDirectory.class);
     private static final String DIGEST_PREFIX = "sha256:";
-    private static final String UPLOAD_PREFIX = "upload-";
+
     private static final int COPY_BUFFER_BYTES = 64 << 10;
 
-    /** Syncing a whole layer at once would stall the Raft log's writes to the same disk. */
-    private static final long SYNC_INTERVAL_BYTES = 16 << 20;
-
     private final Path directory;
+    private final DigestDirectory stored;
     private final InstantSource clock;
     private final LongSupplier freeBytes;
 
@@ -79,12 +70,9 @@ final class BlobDirectory {
         this.clock = clock;
         this.freeBytes = freeBytes;
         try {
+            stored = new DigestDirectory(directory);
             for (Path file : files()) {
-                if (file.getFileName().toString().startsWith(UPLOAD_PREFIX)) {
-                    Files.delete(file);
-                } else {
-                    usedBytes += Files.size(file);
-                }
+                usedBytes += Files.size(file);
             }
         } catch (IOException e) {
             throw failed(e);
@@ -92,15 +80,15 @@ final class BlobDirectory {
     }
 
     private List<Path> files() throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.toList();
-        } catch (NoSuchFileException e) {
-            return List.of();
-        }
+        return stored.digests().stream().map(directory::resolve).toList();
     }
 
     private Path file(String digest) {
-        return directory.resolve(RegistryErrors.checkDigest(digest).substring(DIGEST_PREFIX.length()));
+        return directory.resolve(hex(digest));
+    }
+
+    private static String hex(String digest) {
+        return RegistryErrors.checkDigest(digest).substring(DIGEST_PREFIX.length());
     }
 
     private SkepException failed(IOException e) {
@@ -121,14 +109,10 @@ final class BlobDirectory {
 
     /** Reads a part of a blob. The result is shorter than {@code length} only at the end of the blob. */
     BlobChunk read(String digest, long offset, int length) {
-        try (FileChannel file = FileChannel.open(file(digest))) {
-            ByteBuffer data = ByteBuffer.allocate((int) Math.min(length, Math.max(0, file.size() - offset)));
-            while (data.hasRemaining() && file.read(data, offset + data.position()) > 0) {
-                // Read until the buffer is full.
-            }
+        try {
             return BlobChunk.newBuilder()
-                    .setData(UnsafeByteOperations.unsafeWrap(data.flip()))
-                    .setBlobSize(file.size())
+                    .setData(stored.read(hex(digest), offset, length))
+                    .setBlobSize(Files.size(file(digest)))
                     .build();
         } catch (NoSuchFileException e) {
             throw RegistryErrors.blobUnknown(digest);
@@ -280,8 +264,7 @@ final class BlobDirectory {
         holds.values().forEach(hold -> kept.addAll(hold.digests()));
         List<Path> unused = new ArrayList<>();
         for (Path file : files()) {
-            // The name of an upload is not a digest.
-            if (SwarmImageName.isDigest(digest(file)) && !kept.contains(digest(file)) && !isInGracePeriod(file)) {
+            if (!kept.contains(digest(file)) && !isInGracePeriod(file)) {
                 unused.add(file);
             }
         }
@@ -317,9 +300,7 @@ final class BlobDirectory {
     synchronized Upload startUpload(StorageLimits limits) {
         requireOpen();
         try {
-            Files.createDirectories(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            return new Upload(directory.resolve(UPLOAD_PREFIX + UUID.randomUUID()), limits);
+            return new Upload(stored.create("upload-" + UUID.randomUUID()), limits);
         } catch (IOException e) {
             throw failed(e);
         }
@@ -339,11 +320,12 @@ final class BlobDirectory {
         usedBytes -= bytes;
     }
 
-    private synchronized void add(Path temporary, String digest) throws IOException {
+    private synchronized void add(DigestDirectory.NewFile file, FileReference content) throws IOException {
         requireOpen();
+        String digest = DIGEST_PREFIX + content.getDigest();
         long replacedBytes = size(digest).orElse(0);
-        Files.setLastModifiedTime(temporary, FileTime.from(clock.instant()));
-        Files.move(temporary, file(digest), StandardCopyOption.ATOMIC_MOVE);
+        file.commit(content);
+        touch(digest);
         usedBytes -= replacedBytes;
     }
 
@@ -353,18 +335,14 @@ final class BlobDirectory {
      */
     final class Upload extends OutputStream {
 
-        private final Path temporary;
-        private final FileChannel channel;
+        private final DigestDirectory.NewFile file;
         private final StorageLimits limits;
-        private final MessageDigest hash = Sha256.newDigest();
         private long size;
-        private long syncedSize;
         private boolean ended;
 
-        private Upload(Path temporary, StorageLimits limits) throws IOException {
-            this.temporary = temporary;
+        private Upload(DigestDirectory.NewFile file, StorageLimits limits) {
+            this.file = file;
             this.limits = limits;
-            channel = FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         }
 
         synchronized long size() {
@@ -393,16 +371,8 @@ final class BlobDirectory {
             }
             allocate(length, limits);
             size += length;
-            hash.update(data, offset, length);
             try {
-                ByteBuffer remaining = ByteBuffer.wrap(data, offset, length);
-                while (remaining.hasRemaining()) {
-                    channel.write(remaining);
-                }
-                if (size - syncedSize >= SYNC_INTERVAL_BYTES) {
-                    channel.force(false);
-                    syncedSize = size;
-                }
+                file.write(data, offset, length);
             } catch (IOException e) {
                 throw failed(e);
             }
@@ -410,20 +380,18 @@ final class BlobDirectory {
 
         /** Stores the blob durably, and starts its grace period. */
         synchronized Blob commit(Optional<String> expectedDigest) {
-            Blob blob = Blob.of(hash, size);
-            if (expectedDigest.isPresent() && !expectedDigest.get().equals(blob.digest())) {
-                throw RegistryErrors.digestMismatch(expectedDigest.get(), blob.digest());
-            }
             try {
-                channel.force(true);
-                channel.close();
-                add(temporary, blob.digest());
+                FileReference content = file.finish();
+                Blob blob = new Blob(DIGEST_PREFIX + content.getDigest(), content.getSize());
+                if (expectedDigest.isPresent() && !expectedDigest.get().equals(blob.digest())) {
+                    throw RegistryErrors.digestMismatch(expectedDigest.get(), blob.digest());
+                }
+                add(file, content);
                 ended = true;
-                DurableFile.syncDirectory(directory);
+                return blob;
             } catch (IOException e) {
                 throw failed(e);
             }
-            return blob;
         }
 
         @Override
@@ -433,8 +401,7 @@ final class BlobDirectory {
             }
             ended = true;
             try {
-                channel.close();
-                Files.deleteIfExists(temporary);
+                file.close();
             } catch (IOException e) {
                 throw failed(e);
             }

@@ -13,6 +13,7 @@ import org.skep.api.SkepException;
 import org.skep.images.SwarmImages;
 import org.skep.protocol.image.BlobChunk;
 import org.skep.protocol.image.BlobRequest;
+import org.skep.rpc.UnaryResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +68,7 @@ record CopyCounter(ManagerImageStore store) {
         for (Map.Entry<Blob, Future<BlobChunk>> response : responses.entrySet()) {
             Blob blob = response.getKey();
             try {
-                if (ManagerPeer.await(response.getValue()).getBlobSize() == blob.size()) {
+                if (UnaryResponse.await(response.getValue()).getBlobSize() == blob.size()) {
                     present.add(blob);
                 }
             } catch (SkepException e) {

@@ -1,9 +1,6 @@
 package org.skep.images.internal;
 
 import io.grpc.Channel;
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.skep.protocol.image.BlobChunk;
@@ -16,7 +13,7 @@ import org.skep.protocol.image.ManifestSummary;
 import org.skep.protocol.image.TakeBlobsRequest;
 import org.skep.protocol.image.TakeBlobsResponse;
 import org.skep.rpc.Connections;
-import org.skep.rpc.RemoteErrors;
+import org.skep.rpc.UnaryResponse;
 
 /** Calls the image store of a manager over gRPC. */
 record GrpcManagerPeer(String nodeId, Channel channel) implements ManagerPeer {
@@ -32,21 +29,17 @@ record GrpcManagerPeer(String nodeId, Channel channel) implements ManagerPeer {
 
     @Override
     public Future<ManifestSummary> findManifest(ManifestRequest request) {
-        Response<ManifestSummary> response = new Response<>();
-        ImageStoreGrpc.newStub(channel)
+        return UnaryResponse.of(response -> ImageStoreGrpc.newStub(channel)
                 .withDeadlineAfter(LOOKUP_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .findManifest(request, response);
-        return response.future;
+                .findManifest(request, response));
     }
 
     @Override
     public Future<BlobChunk> readBlob(BlobRequest request) {
-        Response<BlobChunk> response = new Response<>();
-        ImageStoreGrpc.newStub(channel)
+        return UnaryResponse.of(response -> ImageStoreGrpc.newStub(channel)
                 .withOption(Connections.BULK, true)
                 .withDeadlineAfter(CHUNK_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .readBlob(request, response);
-        return response.future;
+                .readBlob(request, response));
     }
 
     @Override
@@ -54,31 +47,8 @@ record GrpcManagerPeer(String nodeId, Channel channel) implements ManagerPeer {
         long bytes = request.getBlobsList().stream()
                 .mapToLong(BlobDescriptor::getSize)
                 .sum();
-        Response<TakeBlobsResponse> response = new Response<>();
-        ImageCopiesGrpc.newStub(channel)
+        return UnaryResponse.of(response -> ImageCopiesGrpc.newStub(channel)
                 .withDeadlineAfter(BASE_TRANSFER_TIMEOUT_SECONDS + bytes / MIN_BYTES_PER_SECOND, TimeUnit.SECONDS)
-                .take(request, response);
-        return response.future;
-    }
-
-    private static final class Response<T> implements StreamObserver<T> {
-
-        private final CompletableFuture<T> future = new CompletableFuture<>();
-
-        @Override
-        public void onNext(T message) {
-            future.complete(message);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            future.completeExceptionally(RemoteErrors.of(
-                    Status.fromThrowable(failure).asRuntimeException(Status.trailersFromThrowable(failure))));
-        }
-
-        @Override
-        public void onCompleted() {
-            // onNext has already completed the future.
-        }
+                .take(request, response));
     }
 }

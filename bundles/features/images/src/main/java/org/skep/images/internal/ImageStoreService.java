@@ -13,6 +13,7 @@ import org.skep.protocol.image.BlobRequest;
 import org.skep.protocol.image.ImageStoreGrpc;
 import org.skep.protocol.image.ManifestRequest;
 import org.skep.protocol.image.ManifestSummary;
+import org.skep.rpc.ChunkReader;
 
 /** The gRPC service from which nodes read this manager's images. */
 @Component(service = BindableService.class)
@@ -43,7 +44,7 @@ public final class ImageStoreService extends ImageStoreGrpc.ImageStoreImplBase {
 
     @Override
     public void readBlob(BlobRequest request, StreamObserver<BlobChunk> responses) {
-        if (request.getOffset() < 0 || request.getLength() < 0 || request.getLength() > RemoteImages.CHUNK_BYTES) {
+        if (request.getOffset() < 0 || request.getLength() < 0 || request.getLength() > ChunkReader.CHUNK_BYTES) {
             throw SkepException.user("INVALID_ARGUMENT", "invalid range of a blob", "");
         }
         if (request.getLength() == 0) {

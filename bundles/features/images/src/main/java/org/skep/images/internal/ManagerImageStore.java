@@ -14,6 +14,7 @@ import org.skep.api.runtime.SwarmImageName;
 import org.skep.protocol.image.BlobChunk;
 import org.skep.protocol.image.ManifestSummary;
 import org.skep.protocol.image.TakeBlobsRequest;
+import org.skep.rpc.UnaryResponse;
 
 /**
  * A manager's part of the image store. A manifest is committed only when a majority of the managers have its blobs.
@@ -149,7 +150,7 @@ record ManagerImageStore(
         String lastError = "";
         for (int i = 0; i < others.size() && copies < majority; i++) {
             try {
-                ManagerPeer.await(others.get(i).take(request.build()));
+                UnaryResponse.await(others.get(i).take(request.build()));
                 copies++;
             } catch (SkepException e) {
                 lastError = "node " + others.get(i).nodeId() + ": " + e.line();

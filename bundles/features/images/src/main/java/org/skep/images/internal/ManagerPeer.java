@@ -1,8 +1,6 @@
 package org.skep.images.internal;
 
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import org.skep.api.SkepException;
 import org.skep.protocol.image.BlobChunk;
 import org.skep.protocol.image.BlobRequest;
 import org.skep.protocol.image.ManifestRequest;
@@ -23,12 +21,4 @@ interface ManagerPeer {
 
     /** Completes when the manager has stored the blobs. */
     Future<TakeBlobsResponse> take(TakeBlobsRequest request);
-
-    static <T> T await(Future<T> response) throws InterruptedException {
-        try {
-            return response.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof SkepException cause ? cause : new IllegalStateException(e.getCause());
-        }
-    }
 }

@@ -3,9 +3,7 @@ package org.skep.images.internal;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,6 +14,9 @@ import org.skep.protocol.image.BlobChunk;
 import org.skep.protocol.image.BlobRequest;
 import org.skep.protocol.image.ManifestRequest;
 import org.skep.protocol.image.ManifestSummary;
+import org.skep.rpc.ChunkReader;
+import org.skep.rpc.ChunkReader.PendingChunk;
+import org.skep.rpc.UnaryResponse;
 
 /**
  * Reads images from managers. If a manager fails or lacks a blob, the next manager continues at the same offset. The
@@ -24,12 +25,6 @@ import org.skep.protocol.image.ManifestSummary;
  * @param managers in order of preference
  */
 record RemoteImages(List<ManagerPeer> managers) implements ImageSource {
-
-    /** A chunk fits in a pooled network buffer, and in the survivor space of a small heap. */
-    static final int CHUNK_BYTES = 240 << 10;
-
-    /** Limits the memory that a manager needs for one download. */
-    private static final int MAX_PENDING_CHUNKS = 3;
 
     @Override
     public Optional<ManifestSummary> findManifest(String repository, String reference) throws InterruptedException {
@@ -40,7 +35,7 @@ record RemoteImages(List<ManagerPeer> managers) implements ImageSource {
         String reason = "no manager is known";
         for (ManagerPeer manager : managers) {
             try {
-                return Optional.of(ManagerPeer.await(manager.findManifest(request)));
+                return Optional.of(UnaryResponse.await(manager.findManifest(request)));
             } catch (SkepException e) {
                 if (e.code().equals(RegistryErrors.MANIFEST_UNKNOWN)) {
                     return Optional.empty();
@@ -56,7 +51,7 @@ record RemoteImages(List<ManagerPeer> managers) implements ImageSource {
         List<SkepException> failures = new ArrayList<>();
         for (ManagerPeer manager : managers) {
             try {
-                return OptionalLong.of(ManagerPeer.await(manager.readBlob(request(digest, 0, 0)))
+                return OptionalLong.of(UnaryResponse.await(manager.readBlob(request(digest, 0, 0)))
                         .getBlobSize());
             } catch (SkepException e) {
                 failures.add(e);
@@ -73,16 +68,11 @@ record RemoteImages(List<ManagerPeer> managers) implements ImageSource {
         long end = offset + length;
         List<SkepException> failures = new ArrayList<>();
         for (ManagerPeer manager : managers) {
-            Deque<Future<BlobChunk>> pending = new ArrayDeque<>();
-            long requested = position;
-            while (position < end) {
-                while (requested < end && pending.size() < MAX_PENDING_CHUNKS) {
-                    pending.add(manager.readBlob(request(digest, requested, chunkLength(requested, end))));
-                    requested += chunkLength(requested, end);
-                }
+            ChunkReader chunks = new ChunkReader(at -> requestChunk(manager, digest, at, end), position, end);
+            while (chunks.hasNext()) {
                 ByteString data;
                 try {
-                    data = awaitChunk(pending.remove(), chunkLength(position, end));
+                    data = chunks.next();
                 } catch (SkepException e) {
                     failures.add(e);
                     break;
@@ -99,8 +89,10 @@ record RemoteImages(List<ManagerPeer> managers) implements ImageSource {
         throw RegistryErrors.blobUnknown(digest);
     }
 
-    private static int chunkLength(long offset, long end) {
-        return (int) Math.min(CHUNK_BYTES, end - offset);
+    private static PendingChunk requestChunk(ManagerPeer manager, String digest, long offset, long end) {
+        Future<BlobChunk> response =
+                manager.readBlob(request(digest, offset, (int) Math.min(ChunkReader.CHUNK_BYTES, end - offset)));
+        return () -> UnaryResponse.await(response).getData();
     }
 
     private static BlobRequest request(String digest, long offset, int length) {
@@ -109,14 +101,6 @@ record RemoteImages(List<ManagerPeer> managers) implements ImageSource {
                 .setOffset(offset)
                 .setLength(length)
                 .build();
-    }
-
-    private static ByteString awaitChunk(Future<BlobChunk> response, int length) throws InterruptedException {
-        ByteString data = ManagerPeer.await(response).getData();
-        if (data.size() != length) {
-            throw SkepException.external("BLOB_DAMAGED", "a manager's copy is too short", "", null);
-        }
-        return data;
     }
 
     /** A blob counts as missing only if every manager has reported that. */

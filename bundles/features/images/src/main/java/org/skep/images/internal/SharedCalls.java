@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.rpc.UnaryResponse;
 
 /** Runs at most one call for each key. Later callers wait for the running call, and share its result. Thread-safe. */
 final class SharedCalls {
@@ -21,7 +22,7 @@ final class SharedCalls {
         CompletableFuture<Void> result = new CompletableFuture<>();
         CompletableFuture<Void> earlier = running.putIfAbsent(key, result);
         if (earlier != null) {
-            ManagerPeer.await(earlier);
+            UnaryResponse.await(earlier);
             return;
         }
         try {

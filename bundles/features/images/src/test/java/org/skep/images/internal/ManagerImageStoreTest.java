@@ -18,6 +18,7 @@ import org.skep.api.SkepException;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.images.SwarmImages;
 import org.skep.protocol.ServiceSpec;
+import org.skep.rpc.ChunkReader;
 
 class ManagerImageStoreTest extends ImageStoreFixture {
 
@@ -55,7 +56,7 @@ class ManagerImageStoreTest extends ImageStoreFixture {
 
     @Test
     void downloadContinuesAtAnotherManager() throws Exception {
-        byte[] layer = new byte[5 * RemoteImages.CHUNK_BYTES + 7];
+        byte[] layer = new byte[5 * ChunkReader.CHUNK_BYTES + 7];
         new Random(1).nextBytes(layer);
         push("app:1", layer);
         first.remainingCalls = 2;

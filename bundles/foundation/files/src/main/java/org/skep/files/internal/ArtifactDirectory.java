@@ -1,19 +1,11 @@
 package org.skep.files.internal;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -24,30 +16,23 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.regex.Pattern;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
+import org.skep.files.DigestDirectory;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.file.FileRequest;
+import org.skep.rpc.ChunkReader;
 import org.skep.rpc.Download;
 
 /** The directory of this manager's artifacts. Each file is named by its digest. Thread-safe. */
 final class ArtifactDirectory {
 
-    private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
-
-    /**
-     * A chunk fits in a pooled network buffer, and in the survivor space of a small heap. Chunks of 1 MiB would make the
-     * downloading node run a full garbage collection every 15 MB.
-     */
-    private static final int CHUNK_BYTES = 240 << 10;
-
     /** How long a new file is kept before the cluster state must reference it. */
     static final Duration GRACE_PERIOD = Duration.ofMinutes(10);
 
     private final Path directory;
+    private final DigestDirectory stored;
     private final InstantSource clock;
 
     /** The end of the grace period of each pinned file. A pinned file is kept even if it is not referenced. */
@@ -66,20 +51,12 @@ final class ArtifactDirectory {
         this.directory = directory;
         this.clock = clock;
         try {
-            Files.createDirectories(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-                files.forEach(file -> foundAtStart.add(digest(file)));
-            }
+            stored = new DigestDirectory(directory);
+            foundAtStart.addAll(stored.digests());
         } catch (IOException e) {
             throw unwritable(e);
         }
         foundAtStart.forEach(digest -> pin(digest, clock.instant().plus(GRACE_PERIOD)));
-    }
-
-    /** Returns the file name without the extension that an incomplete download has. */
-    private static String digest(Path file) {
-        return file.getFileName().toString().replaceFirst("\\..*", "");
     }
 
     private SkepException unwritable(IOException e) {
@@ -88,44 +65,28 @@ final class ArtifactDirectory {
     }
 
     boolean has(String digest) {
-        return Files.exists(file(digest));
+        try {
+            return Files.exists(stored.file(digest));
+        } catch (NoSuchFileException e) {
+            throw missing(digest);
+        }
     }
 
     /** Stores a new file, which is not referenced yet. */
     FileReference put(InputStream content) {
-        String tempName = UUID.randomUUID().toString();
-        // Pin the temporary file, so that the cleanup does not delete it during the upload.
-        pin(tempName, Instant.MAX);
-        Path tempFile = directory.resolve(tempName);
-        try {
-            FileReference reference;
-            try (FileChannel channel =
-                    FileChannel.open(tempFile, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-                reference = Download.copy(content, Channels.newOutputStream(channel));
-                channel.force(true);
-            }
+        try (DigestDirectory.NewFile file = stored.create(UUID.randomUUID().toString())) {
+            content.transferTo(file);
+            FileReference reference = file.finish();
             pin(reference.getDigest(), clock.instant().plus(GRACE_PERIOD));
-            Files.move(tempFile, file(reference.getDigest()), StandardCopyOption.ATOMIC_MOVE);
-            DurableFile.syncDirectory(directory);
+            file.commit(reference);
             return reference;
         } catch (IOException e) {
             throw unwritable(e);
-        } finally {
-            discard(tempName);
         }
     }
 
     private synchronized void pin(String name, Instant until) {
         pinnedUntil.put(name, until);
-    }
-
-    private synchronized void discard(String name) {
-        pinnedUntil.remove(name);
-        try {
-            Files.deleteIfExists(directory.resolve(name));
-        } catch (IOException e) {
-            throw unwritable(e);
-        }
     }
 
     /**
@@ -141,7 +102,10 @@ final class ArtifactDirectory {
         transferLock.lockInterruptibly();
         try {
             if (!has(reference.getDigest())) {
-                new Download(reference, source).into(file(reference.getDigest()));
+                try (DigestDirectory.NewFile file = stored.create(reference.getDigest())) {
+                    new Download(reference, source).writeTo(file);
+                    file.commit(file.finish());
+                }
             }
         } catch (IOException e) {
             throw unwritable(e);
@@ -151,13 +115,8 @@ final class ArtifactDirectory {
     }
 
     ByteString read(FileRequest request) {
-        try (FileChannel file = FileChannel.open(file(request.getDigest()))) {
-            long remaining = Math.max(0, file.size() - request.getOffset());
-            ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, remaining));
-            while (chunk.hasRemaining() && file.read(chunk, request.getOffset() + chunk.position()) > 0) {
-                // Read until the buffer is full.
-            }
-            return UnsafeByteOperations.unsafeWrap(chunk.flip());
+        try {
+            return stored.read(request.getDigest(), request.getOffset(), ChunkReader.CHUNK_BYTES);
         } catch (NoSuchFileException e) {
             throw missing(request.getDigest());
         } catch (IOException e) {
@@ -174,11 +133,10 @@ final class ArtifactDirectory {
         Instant now = clock.instant();
         pinnedUntil.keySet().removeIf(name -> referenced.contains(name) && !foundAtStart.contains(name));
         pinnedUntil.values().removeIf(until -> !until.isAfter(now));
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-            for (Path file : files) {
-                String digest = digest(file);
+        try {
+            for (String digest : stored.digests()) {
                 if (!referenced.contains(digest) && !pinnedUntil.containsKey(digest)) {
-                    Files.delete(file);
+                    Files.delete(stored.file(digest));
                 }
             }
         } catch (IOException e) {
@@ -191,15 +149,10 @@ final class ArtifactDirectory {
         return !pinnedUntil.isEmpty();
     }
 
-    /** Returns the path of a file. Validates the digest, which comes from another node, to prevent path traversal. */
-    private Path file(String digest) {
-        if (!DIGEST.matcher(digest).matches()) {
-            throw missing(digest.replaceAll("[^0-9A-Za-z]", "?"));
-        }
-        return directory.resolve(digest);
-    }
-
     private static SkepException missing(String digest) {
-        return SkepException.state(ErrorCodes.FILE_MISSING, "the manager does not have the file " + digest, "");
+        return SkepException.state(
+                ErrorCodes.FILE_MISSING,
+                "the manager does not have the file " + digest.replaceAll("[^0-9A-Za-z]", "?"),
+                "");
     }
 }

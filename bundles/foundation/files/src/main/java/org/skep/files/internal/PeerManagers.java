@@ -9,6 +9,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.file.FileCopiesGrpc;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.file.FileRequest;
+import org.skep.rpc.ChunkReader.PendingChunk;
 import org.skep.rpc.Connections;
 import org.skep.rpc.Download;
 import org.skep.rpc.FileClient;
@@ -33,7 +34,7 @@ record PeerManagers(String selfNodeId, Connections connections) {
     /** Returns a source that downloads files from a manager. */
     Download.Source source(Node manager) {
         FileClient files = new FileClient(channel(manager));
-        return request -> Download.PendingChunk.of(files.read(request));
+        return request -> PendingChunk.of(files.read(request));
     }
 
     /** Fails with {@code FILE_MISSING} if a manager lacks a file. Reads at the end of the file, so no data is sent. */
@@ -42,7 +43,7 @@ record PeerManagers(String selfNodeId, Connections connections) {
                 .setDigest(file.getDigest())
                 .setOffset(file.getSize())
                 .build();
-        Download.PendingChunk.of(new FileClient(channel(manager)).read(request)).await();
+        PendingChunk.of(new FileClient(channel(manager)).read(request)).await();
     }
 
     /** Requests that another manager download a file from this manager. */

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -319,10 +320,10 @@ class SwarmFilesTest {
         Files.write(copy, content);
 
         Path target = directory.resolve("target");
-        assertThatThrownBy(() ->
-                        new Download(file, request -> () -> manager("a").files.read(request)).into(target))
+        assertThatThrownBy(() -> new ArtifactDirectory(target, InstantSource.system())
+                        .fetch(file, request -> () -> manager("a").files.read(request)))
                 .hasMessageContaining("does not match its size or digest");
-        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("a", "b", "c");
+        assertThat(target).isEmptyDirectory();
         for (String name : List.of("../../a/secret", "", "0".repeat(64))) {
             assertThatThrownBy(() -> manager("a")
                             .files
