@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.api.runtime.ImageBuild;
 import org.skep.api.runtime.NodeImages;
-import org.skep.shell.commands.stack.LocalEngine;
+import org.skep.shell.commands.stack.ProjectEngine;
 
 /**
  * One build, which all services with the same definition share.
@@ -18,7 +18,7 @@ record BuildStep(
         List<String> services, ImageBuild build, List<String> dependencies, Set<String> baseImages, boolean pull) {
 
     /** Builds refer to each other by their tags, so a concurrent build must not move those tags. */
-    static NodeImages.TagLock lockTags(List<BuildStep> steps, LocalEngine engine) throws InterruptedException {
+    static NodeImages.TagLock lockTags(List<BuildStep> steps, ProjectEngine engine) throws InterruptedException {
         Set<String> tags = steps.stream()
                 .flatMap(step -> step.build().tags().stream())
                 .map(BuildPlanner::normalize)
@@ -27,14 +27,14 @@ record BuildStep(
     }
 
     /** Pulls the base images, if the step requires that. */
-    void pullBaseImages(LocalEngine engine) throws InterruptedException {
+    void pullBaseImages(ProjectEngine engine) throws InterruptedException {
         for (String image : pull ? baseImages : Set.<String>of()) {
             engine.print("Pulling " + image);
             engine.pull(image);
         }
     }
 
-    void run(LocalEngine engine) throws InterruptedException {
+    void run(ProjectEngine engine) throws InterruptedException {
         engine.print("Building " + String.join(", ", services));
         engine.build(build);
     }

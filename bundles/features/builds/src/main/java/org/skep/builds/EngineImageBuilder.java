@@ -20,7 +20,7 @@ import org.skep.control.Control;
 import org.skep.images.SwarmBuilds;
 import org.skep.shell.commands.feature.BuildOverrides;
 import org.skep.shell.commands.feature.ImageBuilder;
-import org.skep.shell.commands.stack.LocalEngine;
+import org.skep.shell.commands.stack.ProjectEngine;
 
 /** Builds the images of Compose projects and stacks in this node's Docker Engine. */
 @Component
@@ -47,7 +47,7 @@ public final class EngineImageBuilder implements ImageBuilder {
     public void buildLocally(
             Map<String, Service> services, Collection<String> selected, BuildOverrides overrides, Session session)
             throws InterruptedException {
-        LocalEngine engine = LocalEngine.of(engines, control, session);
+        ProjectEngine engine = ProjectEngine.of(engines, control, session);
         BuildHost host = new ComposeBuildHost(services, control.hostAccess(), session);
         List<BuildStep> steps = new BuildPlanner(services, host, engine.images(), overrides).plan(selected);
         try (NodeImages.TagLock ignored = BuildStep.lockTags(steps, engine)) {
@@ -75,10 +75,11 @@ public final class EngineImageBuilder implements ImageBuilder {
                     "cannot build images: this manager's image store is not running",
                     "see \"bundle diag\"");
         }
-        LocalEngine engine = new LocalEngine(engines.get(0), Optional.of(control.images()), session);
+        ProjectEngine engine = new ProjectEngine(engines.get(0), Optional.of(control.images()), session);
         StoredImages images = new StoredImages(control.images(), pushers.get(0), engine);
-        BuildCache cache =
-                new BuildCache(project.name(), control.nodes().get("self").getId(), builds.get(0), images, engine);
-        return new StackImageBuilder(project, archive, engine, cache, images, builds.get(0)).buildAll(overrides);
+        EarlierBuilds earlierBuilds =
+                new EarlierBuilds(project.name(), control.nodes().get("self").getId(), builds.get(0), images, engine);
+        return new StackImageBuilder(project, archive, engine, earlierBuilds, images, builds.get(0))
+                .buildAll(overrides);
     }
 }

@@ -14,7 +14,7 @@ import org.skep.compose.Project;
 import org.skep.images.StoredBuild;
 import org.skep.images.SwarmBuilds;
 import org.skep.shell.commands.feature.BuildOverrides;
-import org.skep.shell.commands.stack.LocalEngine;
+import org.skep.shell.commands.stack.ProjectEngine;
 import org.skep.shell.commands.stack.StackImages;
 
 /**
@@ -25,8 +25,8 @@ import org.skep.shell.commands.stack.StackImages;
 record StackImageBuilder(
         Project project,
         ExtractedProject archive,
-        LocalEngine engine,
-        BuildCache cache,
+        ProjectEngine engine,
+        EarlierBuilds earlierBuilds,
         StoredImages images,
         SwarmBuilds builds) {
 
@@ -62,8 +62,8 @@ record StackImageBuilder(
             throws InterruptedException {
         step.pullBaseImages(engine);
         NodeImages.Inputs inputs = engine.images().inputs(step.build());
-        Optional<String> key = inputs.digest().map(digest -> BuildCache.key(digest, step, earlier));
-        Optional<StoredBuild> reused = key.isPresent() ? cache.reuse(step, key.get()) : Optional.empty();
+        Optional<String> key = inputs.digest().map(digest -> EarlierBuilds.key(digest, step, earlier));
+        Optional<StoredBuild> reused = key.isPresent() ? earlierBuilds.reuse(step, key.get()) : Optional.empty();
         if (reused.isEmpty()) {
             step.run(engine);
         }
@@ -81,7 +81,7 @@ record StackImageBuilder(
         // If a file changed during the build, the image may not match either state of the files.
         if (key.isPresent()
                 && (reused.isPresent() || engine.images().inputs(step.build()).equals(inputs))) {
-            cache.save(step, key.get(), digests, reused);
+            earlierBuilds.save(step, key.get(), digests, reused);
         }
         return stored;
     }

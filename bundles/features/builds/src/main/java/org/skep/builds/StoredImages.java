@@ -7,10 +7,10 @@ import org.skep.api.runtime.ImagePusher;
 import org.skep.api.runtime.ResolvedImage;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.control.Images;
-import org.skep.shell.commands.stack.LocalEngine;
+import org.skep.shell.commands.stack.ProjectEngine;
 
 /** The built images in the swarm's registry. */
-record StoredImages(Images registry, ImagePusher pusher, LocalEngine engine) {
+record StoredImages(Images registry, ImagePusher pusher, ProjectEngine engine) {
 
     /** @param digest identifies the image if the repository had the image before */
     ResolvedImage store(SwarmImageName name, Optional<String> digest) throws InterruptedException {

@@ -23,7 +23,7 @@ import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.service.Requesters;
-import org.skep.shell.commands.stack.LocalEngine;
+import org.skep.shell.commands.stack.ProjectEngine;
 import org.skep.shell.commands.stack.StackChanges;
 import org.skep.shell.feature.Features;
 
@@ -55,7 +55,7 @@ public record ProjectDeployer(
         checkExternalVolumes(selected);
 
         SingleNodeBinding node = localNode();
-        ProjectImages images = new ProjectImages(LocalEngine.of(imageEngines, control, session), features);
+        ProjectImages images = new ProjectImages(ProjectEngine.of(imageEngines, control, session), features);
         images.ensurePresent(selected.services(), loaded.services(), policy);
         return node.bind(images.applyImageMetadata(selected));
     }
@@ -64,7 +64,7 @@ public record ProjectDeployer(
     Project prepareDryRun(Project selected) throws InterruptedException {
         checkExternalVolumes(selected);
         return localNode()
-                .bind(new ProjectImages(LocalEngine.of(imageEngines, control, session), features)
+                .bind(new ProjectImages(ProjectEngine.of(imageEngines, control, session), features)
                         .applyImageMetadata(selected));
     }
 

@@ -18,12 +18,12 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.VolumeSpec;
 import org.skep.shell.commands.feature.BuildOverrides;
 import org.skep.shell.commands.feature.ImageBuilder;
-import org.skep.shell.commands.stack.LocalEngine;
+import org.skep.shell.commands.stack.ProjectEngine;
 import org.skep.shell.commands.stack.StackImages;
 import org.skep.shell.feature.Features;
 
 /** Pulls the images of a project, and builds the missing images. */
-public record ProjectImages(LocalEngine engine, Features features) {
+public record ProjectImages(ProjectEngine engine, Features features) {
 
     /** Holds the image ID in the container spec, so that containers are recreated when a tag points to a new image. */
     public static final String IMAGE_ID_LABEL = "com.docker.compose.image";

@@ -21,7 +21,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.feature.BuildOverrides;
-import org.skep.shell.commands.stack.LocalEngine;
+import org.skep.shell.commands.stack.ProjectEngine;
 import org.skep.shell.commands.stack.ProjectProblems;
 import org.skep.shell.feature.Features;
 import picocli.CommandLine.Command;
@@ -71,7 +71,7 @@ public final class ComposeBuild extends ServicesCommand {
         if (failure.isPresent()) {
             return failure.get();
         }
-        ProjectImages images = new ProjectImages(LocalEngine.of(imageEngines, control, session), features);
+        ProjectImages images = new ProjectImages(ProjectEngine.of(imageEngines, control, session), features);
         Project selected = new ServiceSelection(services, /* noDeps= */ true).applyTo(loaded);
         images.build(
                 loaded.services(),

@@ -19,7 +19,7 @@ import org.skep.compose.projects.ServiceSelection;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.shell.commands.stack.LocalEngine;
+import org.skep.shell.commands.stack.ProjectEngine;
 import org.skep.shell.commands.stack.ProjectProblems;
 import org.skep.shell.commands.stack.StackImages;
 import org.skep.shell.feature.Features;
@@ -70,7 +70,7 @@ public final class ComposePull extends ServicesCommand {
         if (invalid.isPresent()) {
             return invalid.get();
         }
-        List<SkepException> failures = new ProjectImages(LocalEngine.of(imageEngines, control, session), features)
+        List<SkepException> failures = new ProjectImages(ProjectEngine.of(imageEngines, control, session), features)
                 .pullAll(
                         new ServiceSelection(services, !includeDependencies)
                                 .applyTo(loaded)

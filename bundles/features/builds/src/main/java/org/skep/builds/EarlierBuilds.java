@@ -12,7 +12,7 @@ import org.skep.api.runtime.ResolvedImage;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.images.StoredBuild;
 import org.skep.images.SwarmBuilds;
-import org.skep.shell.commands.stack.LocalEngine;
+import org.skep.shell.commands.stack.ProjectEngine;
 
 /**
  * The earlier builds of a stack. Builds are not reproducible, and each manager has its own engine, so a build whose
@@ -20,7 +20,7 @@ import org.skep.shell.commands.stack.LocalEngine;
  *
  * @param node the ID of this node
  */
-record BuildCache(String stack, String node, SwarmBuilds builds, StoredImages images, LocalEngine engine) {
+record EarlierBuilds(String stack, String node, SwarmBuilds builds, StoredImages images, ProjectEngine engine) {
 
     /** Returns the key of a build from the digest of its inputs and the images that it reads. */
     static String key(String digest, BuildStep step, Map<String, ResolvedImage> earlier) {

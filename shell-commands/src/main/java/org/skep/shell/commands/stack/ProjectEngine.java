@@ -14,13 +14,13 @@ import org.skep.control.Images;
  *
  * @param registries supplies the swarm's registry credentials; if empty, only the host's Docker credentials are used
  */
-public record LocalEngine(NodeImages images, Optional<Images> registries, Session session) {
+public record ProjectEngine(NodeImages images, Optional<Images> registries, Session session) {
 
-    public static LocalEngine of(List<NodeImages> engines, Control control, Session session) {
+    public static ProjectEngine of(List<NodeImages> engines, Control control, Session session) {
         if (engines.isEmpty()) {
             throw SkepException.state("NO_ENGINE", "this host has no Docker Engine", "");
         }
-        return new LocalEngine(engines.get(0), registries(control), session);
+        return new ProjectEngine(engines.get(0), registries(control), session);
     }
 
     private static Optional<Images> registries(Control control) {
