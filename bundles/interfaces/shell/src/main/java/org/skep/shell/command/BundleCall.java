@@ -69,6 +69,7 @@ public final class BundleCall implements SynchronousBundleListener {
     /** An update also stops a bundle, but only transiently. The command that runs the update must continue. */
     private synchronized void interruptIfStopped() {
         if (state == State.RUNNING
+                && bundle.getState() != Bundle.ACTIVE
                 && (bundle.getState() == Bundle.UNINSTALLED
                         || !bundle.adapt(BundleStartLevel.class).isPersistentlyStarted())) {
             state = State.INTERRUPTED;
