@@ -45,6 +45,7 @@
     <module>bundles/interfaces/dashboard</module>
     <module>bundles/interfaces/metrics</module>
     <module>bundles/features/plugin-host</module>
+    <module>bundles/features/volumes</module>
     <module>bundles/features/images</module>
     <module>bundles/features/jobs</module>
     <module>bundles/features/alerts</module>
@@ -230,6 +231,11 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.plugin.host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.volumes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -50,11 +50,6 @@
       <type>test-jar</type>
       <scope>compile</scope>
     </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
-      <artifactId>org.skep.node</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- The bundles expect the framework to provide these libraries -->
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -123,6 +123,7 @@
         <include>org.skep:org.skep.orchestrator</include>
         <include>org.skep:org.skep.dispatcher</include>
         <include>org.skep:org.skep.plugin.host</include>
+        <include>org.skep:org.skep.volumes</include>
         <include>org.skep:org.skep.images</include>
       </includes>
     </dependencySet>

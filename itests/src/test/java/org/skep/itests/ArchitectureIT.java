@@ -33,6 +33,9 @@ class ArchitectureIT {
             Map.entry("org.skep.pki", Set.of("protocol", "api", "store", "rpc")),
             Map.entry("org.skep.control", Set.of("protocol", "api", "store", "files", "pki", "rpc", "template")),
             Map.entry("org.skep.plugin.host", Set.of("protocol", "api", "store", "control", "control.server")),
+            Map.entry(
+                    "org.skep.volumes",
+                    Set.of("protocol", "api", "store", "control", "control.server", "agent", "docker.json", "shell", "template")),
             Map.entry("org.skep.allocator", Set.of("protocol", "api", "store")),
             Map.entry("org.skep.scheduler", Set.of("protocol", "api", "store")),
             Map.entry("org.skep.orchestrator", Set.of("protocol", "api", "store")),

@@ -5,8 +5,6 @@ import org.skep.shell.commands.testing.CommandTable;
 class CommandTableTest extends CommandTable {
 
     private static final String TABLE = """
-            ADMIN     backup-target create
-            ADMIN     backup-target rm, backup-target remove
             ADMIN     image credentials
             ADMIN     node demote
             ADMIN     node drain
@@ -30,7 +28,6 @@ class CommandTableTest extends CommandTable {
             ADMIN     swarm unlock-key
             ADMIN     swarm update
             ADMIN     swarm upgrade
-            ADMIN     volume forget
             OPERATOR  config create
             OPERATOR  config rm, config remove
             OPERATOR  config rollback
@@ -59,15 +56,10 @@ class CommandTableTest extends CommandTable {
             OPERATOR  stack rm, stack remove, stack down
             OPERATOR  stack rollback
             OPERATOR  task exec
-            OPERATOR  volume backup
             OPERATOR  volume create
-            OPERATOR  volume move
             OPERATOR  volume prune
-            OPERATOR  volume restore
             OPERATOR  volume rm, volume remove
             OPERATOR  volume update
-            VIEWER    backup-target inspect
-            VIEWER    backup-target ls, backup-target list
             VIEWER    config history
             VIEWER    config inspect
             VIEWER    config ls, config list
@@ -108,7 +100,6 @@ class CommandTableTest extends CommandTable {
             VIEWER    version, compose version
             VIEWER    volume inspect
             VIEWER    volume ls, volume list
-            VIEWER    volume snapshots
             """;
 
     CommandTableTest() {

@@ -55,8 +55,6 @@ public interface Control {
 
     Backups backups();
 
-    VolumeBackups volumeBackups();
-
     SwarmUsers users();
 
     /** Returns the host access checks. Unlike the other operations, these checks also work on workers. */

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
@@ -25,6 +26,7 @@ import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.agent.network.NetworkMapCache;
 import org.skep.agent.plugin.NodeResourceCache;
 import org.skep.agent.plugin.PluginReconciler;
+import org.skep.agent.request.NodeRequestProvider;
 import org.skep.agent.session.NodeDescriber;
 import org.skep.agent.session.SessionUpdateForwarder;
 import org.skep.agent.upgrade.UpgradeReconciler;
@@ -73,6 +75,7 @@ public final class Agent implements Departure {
     private final SessionUpdateForwarder sessionUpdates = new SessionUpdateForwarder();
     private final PluginReconciler plugins = new PluginReconciler(loop, blockingExecutor);
     private final AtomicReference<SwarmBundles> pluginInstaller = new AtomicReference<>();
+    private final List<NodeRequestProvider> requestProviders = new CopyOnWriteArrayList<>();
     private final UpgradeReconciler upgrades;
     private final NodeDescriber describer;
     private final Worker worker;
@@ -103,6 +106,7 @@ public final class Agent implements Departure {
                 plugins,
                 resources,
                 upgrades,
+                requestProviders,
                 loop,
                 blockingExecutor,
                 Clock.systemUTC(),
@@ -205,6 +209,15 @@ public final class Agent implements Departure {
 
     void unsetApiCertificates(ApiCertificates certificates) {
         deferredLoop.execute(() -> worker.setApiCertificates(Optional.empty()));
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addRequestProvider(NodeRequestProvider provider) {
+        requestProviders.add(provider);
+    }
+
+    void removeRequestProvider(NodeRequestProvider provider) {
+        requestProviders.remove(provider);
     }
 
     @Override

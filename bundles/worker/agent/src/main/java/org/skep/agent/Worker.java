@@ -12,8 +12,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
-import org.skep.agent.backup.VolumeBackupHandler;
-import org.skep.agent.backup.VolumeDirectories;
 import org.skep.agent.log.LogArchive;
 import org.skep.agent.log.LogArchiver;
 import org.skep.agent.network.NetworkMapCache;
@@ -23,6 +21,7 @@ import org.skep.agent.request.EngineQueryHandler;
 import org.skep.agent.request.LogSubscriptions;
 import org.skep.agent.request.NetworkProbe;
 import org.skep.agent.request.NodeRequestHandler;
+import org.skep.agent.request.NodeRequestProvider;
 import org.skep.agent.request.SwarmAccessCopy;
 import org.skep.agent.secret.SecretCache;
 import org.skep.agent.secret.SecretRenderer;
@@ -37,6 +36,7 @@ import org.skep.agent.task.TaskManager;
 import org.skep.agent.task.TaskStateStore;
 import org.skep.agent.task.TemplateExpander;
 import org.skep.agent.upgrade.UpgradeReconciler;
+import org.skep.agent.volume.RestoreJournal;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.SwarmNetworks;
 import org.skep.api.node.ApiCertificates;
@@ -81,7 +81,7 @@ final class Worker implements ManagerSession.Events {
     private final SwarmAccessCopy userAccessCopy;
     private final LogArchive logArchive;
     private final LogSubscriptions logs;
-    private final VolumeBackupHandler backups;
+    private final RestoreJournal restores;
     private final NodeRequestHandler requests;
     private final ManagerSession session;
     private final BiConsumer<SessionMessage, Boolean> onSessionMessage;
@@ -118,6 +118,7 @@ final class Worker implements ManagerSession.Events {
             PluginReconciler plugins,
             NodeResourceCache resources,
             UpgradeReconciler upgrades,
+            List<NodeRequestProvider> requestProviders,
             Loop loop,
             ExecutorService blockingExecutor,
             Clock clock,
@@ -156,7 +157,7 @@ final class Worker implements ManagerSession.Events {
                 taskContext, new TaskStateStore(stateDir, membership), reporter, logs, this::onTaskStatus);
         this.orphans = new OrphanRemover(loop, blockingExecutor, drivers, tasks::ids);
         this.description = new DescriptionUpdater(loop, blockingExecutor, describer, session::describe);
-        this.backups = new VolumeBackupHandler(stateDir, VolumeDirectories.of(attachments));
+        this.restores = new RestoreJournal(stateDir);
         this.requests = new NodeRequestHandler(
                 blockingExecutor,
                 tasks::get,
@@ -164,14 +165,14 @@ final class Worker implements ManagerSession.Events {
                 new NetworkProbe(drivers, networks),
                 attachments,
                 userAccessCopy,
-                backups);
+                requestProviders);
         this.onSessionMessage = onSessionMessage;
         this.containerReportThrottle = new Throttle(loop, CONTAINER_REPORT_INTERVAL, this::updateDescription);
     }
 
     /** Restores the tasks of the previous daemon run, then connects to a manager. */
     void start() {
-        backups.rollBackInterruptedRestores();
+        restores.rollBackAll();
         tasks.restore();
         secretsDirectory.retain(tasks.ids());
         tasks.advanceAll();

@@ -114,6 +114,7 @@ public abstract class WorkerTestBase {
                 plugins,
                 new NodeResourceCache(),
                 version,
+                List.of(),
                 loop,
                 workers,
                 Clock.systemUTC(),

@@ -7,11 +7,11 @@ import org.skep.api.command.Candidates;
 import org.skep.control.Control;
 
 /** Base class for completion candidates that are looked up on demand. A failed lookup returns no candidates. */
-abstract class NameCandidates extends Candidates {
+public abstract class NameCandidates extends Candidates {
 
     private final Supplier<List<String>> names;
 
-    NameCandidates(Supplier<List<String>> names) {
+    protected NameCandidates(Supplier<List<String>> names) {
         this.names = names;
     }
 

@@ -25,7 +25,7 @@ import org.skep.protocol.volume.VolumeMove;
 import org.skep.shell.commands.listing.NaturalOrder;
 import org.skep.shell.commands.progress.ProgressDisplay;
 import org.skep.shell.commands.progress.ProgressLine;
-import org.skep.shell.commands.volume.VolumeMoveProgress;
+import org.skep.shell.commands.volume.MoveProgressLine;
 
 /** Waits until a drained node has no tasks and its volumes have moved, and shows the progress. */
 final class DrainProgress {
@@ -77,7 +77,7 @@ final class DrainProgress {
                                 Stream.of(new ProgressLine(name, line, line)),
                                 moving.stream()
                                         .filter(VolumeLocations::isMoving)
-                                        .map(volume -> VolumeMoveProgress.line(Names.of(volume), volume.getMove())))
+                                        .map(volume -> MoveProgressLine.of(Names.of(volume), volume.getMove())))
                         .toList());
                 if (timeout.isPresent()
                         && Duration.between(start, clock.instant()).compareTo(timeout.get()) >= 0) {

@@ -113,7 +113,7 @@ public abstract class CommandTable {
                 .map(command -> DynamicTest.dynamicTest(command.words.get(0), () -> assertDescribed(command)));
     }
 
-    private static void assertDescribed(Component component) throws Exception {
+    private void assertDescribed(Component component) throws Exception {
         assertThat(component.scope).isEqualTo("prototype");
         CommandLine line = CommandRunner.commandLine(instance(component.type));
         String word = component.words.get(0).replaceAll(".* ", "");
@@ -163,15 +163,15 @@ public abstract class CommandTable {
         }
     }
 
-    private static ShellCommand instance(Class<?> type) throws Exception {
+    private ShellCommand instance(Class<?> type) throws Exception {
         Constructor<?> constructor = type.getConstructors()[0];
         Object[] arguments = Arrays.stream(constructor.getParameterTypes())
-                .map(CommandTable::fakeDependency)
+                .map(this::fakeDependency)
                 .toArray();
         return (ShellCommand) constructor.newInstance(arguments);
     }
 
-    private static Object fakeDependency(Class<?> type) {
+    protected Object fakeDependency(Class<?> type) {
         if (type == Control.class) {
             return new FakeControl();
         }

@@ -120,7 +120,6 @@ public final class FakeControl implements Control {
     public final FakeCluster cluster = new FakeCluster();
     public final FakeTaskAccess taskAccess = new FakeTaskAccess();
     public final FakeBackups backups = new FakeBackups();
-    public final FakeVolumeBackups volumeBackups = new FakeVolumeBackups(this);
     public final FakeRegistries registries = new FakeRegistries();
     public final FakePlugins plugins = new FakePlugins(nodes);
     public final FakeUpgrades upgrades = new FakeUpgrades();
@@ -177,11 +176,6 @@ public final class FakeControl implements Control {
     @Override
     public Backups backups() {
         return backups;
-    }
-
-    @Override
-    public FakeVolumeBackups volumeBackups() {
-        return volumeBackups;
     }
 
     @Override

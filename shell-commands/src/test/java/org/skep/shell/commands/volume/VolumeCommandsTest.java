@@ -21,7 +21,6 @@ import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.protocol.volume.VolumeMove;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
@@ -124,16 +123,6 @@ class VolumeCommandsTest {
 
         assertThat(CommandRunner.print(CommandRunner.run(new VolumeLs(control), session)))
                 .endsWith("data         alpha  1.26MB");
-    }
-
-    @Test
-    void reportsFailedMove() {
-        givenData(volume -> volume.setMove(VolumeMove.newBuilder()
-                .setPhase(VolumeMove.Phase.FAILED)
-                .setError("node beta: rsync is not installed")));
-
-        assertThatThrownBy(() -> CommandRunner.run(new VolumeMoveCommand(control), session, "data", "--to", "beta"))
-                .hasMessage("cannot move volume data to beta: node beta: rsync is not installed");
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Backups;
+import org.skep.control.LeaderStub;
 import org.skep.control.backup.Backup;
 import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.control.RestoreObjectsRequest;

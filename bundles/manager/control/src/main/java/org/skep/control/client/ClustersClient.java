@@ -3,6 +3,7 @@ package org.skep.control.client;
 import java.util.List;
 import java.util.Optional;
 import org.skep.control.Clusters;
+import org.skep.control.LeaderStub;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeRole;

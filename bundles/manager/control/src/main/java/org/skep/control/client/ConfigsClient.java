@@ -1,12 +1,13 @@
 package org.skep.control.client;
 
-import static org.skep.control.client.LeaderStub.reference;
+import static org.skep.control.LeaderStub.reference;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.skep.control.Configs;
+import org.skep.control.LeaderStub;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.control.ConfigList;

@@ -14,6 +14,7 @@ import org.skep.control.Events;
 import org.skep.control.HostAccessGuard;
 import org.skep.control.Images;
 import org.skep.control.LeaderCalls;
+import org.skep.control.LeaderStub;
 import org.skep.control.LocalTasks;
 import org.skep.control.Logs;
 import org.skep.control.Migrations;
@@ -29,7 +30,6 @@ import org.skep.control.SwarmUsers;
 import org.skep.control.TaskAccess;
 import org.skep.control.Tasks;
 import org.skep.control.Upgrades;
-import org.skep.control.VolumeBackups;
 import org.skep.control.Volumes;
 import org.skep.control.access.Principal;
 import org.skep.control.server.endpoint.LocalControl;
@@ -176,11 +176,6 @@ public final class ControlClient implements Control, LeaderCalls {
     }
 
     @Override
-    public VolumeBackups volumeBackups() {
-        return new VolumeBackupsClient(leader());
-    }
-
-    @Override
     public Events events() {
         Optional<Principal> caller = Principal.current();
         return (since, until, includeTasks, sink) -> local().events()
@@ -219,8 +214,8 @@ public final class ControlClient implements Control, LeaderCalls {
         return leader().call(stub -> stub.commitPluginTransaction(transaction)).getIndex();
     }
 
-    /** Returns a stub that calls the leader on behalf of the current principal. */
-    private LeaderStub leader() {
+    @Override
+    public LeaderStub leader() {
         return Principal.current()
                 .map(caller ->
                         new LeaderStub(leader.stub().withInterceptors(new CallerInterceptor(caller, node, local))))

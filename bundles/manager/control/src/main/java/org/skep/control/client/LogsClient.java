@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.LeaderStub;
 import org.skep.control.Logs;
 import org.skep.protocol.LogMessage;
 import org.skep.protocol.Times;

@@ -1,8 +1,9 @@
 package org.skep.control.client;
 
-import static org.skep.control.client.LeaderStub.reference;
+import static org.skep.control.LeaderStub.reference;
 
 import java.util.List;
+import org.skep.control.LeaderStub;
 import org.skep.control.Migrations;
 import org.skep.protocol.control.EngineReportList;
 import org.skep.protocol.control.GetMigrationRequest;

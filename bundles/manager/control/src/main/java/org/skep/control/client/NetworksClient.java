@@ -1,8 +1,9 @@
 package org.skep.control.client;
 
-import static org.skep.control.client.LeaderStub.reference;
+import static org.skep.control.LeaderStub.reference;
 
 import java.util.List;
+import org.skep.control.LeaderStub;
 import org.skep.control.Networks;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;

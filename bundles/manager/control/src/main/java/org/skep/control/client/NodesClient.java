@@ -2,6 +2,7 @@ package org.skep.control.client;
 
 import java.util.List;
 import java.util.function.Supplier;
+import org.skep.control.LeaderStub;
 import org.skep.control.Nodes;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;

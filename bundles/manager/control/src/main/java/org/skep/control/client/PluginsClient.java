@@ -1,10 +1,11 @@
 package org.skep.control.client;
 
-import static org.skep.control.client.LeaderStub.reference;
+import static org.skep.control.LeaderStub.reference;
 
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.skep.control.LeaderStub;
 import org.skep.control.Plugins;
 import org.skep.control.server.cluster.PluginValidator;
 import org.skep.protocol.control.ListRequest;

@@ -1,5 +1,6 @@
 package org.skep.control.client;
 
+import org.skep.control.LeaderStub;
 import org.skep.control.Registries;
 import org.skep.protocol.control.LoginRequest;
 import org.skep.protocol.control.LogoutRequest;

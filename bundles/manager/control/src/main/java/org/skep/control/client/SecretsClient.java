@@ -1,11 +1,12 @@
 package org.skep.control.client;
 
-import static org.skep.control.client.LeaderStub.reference;
+import static org.skep.control.LeaderStub.reference;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.skep.control.LeaderStub;
 import org.skep.control.Secrets;
 import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;

@@ -1,9 +1,10 @@
 package org.skep.control.client;
 
-import static org.skep.control.client.LeaderStub.reference;
+import static org.skep.control.LeaderStub.reference;
 
 import java.util.List;
 import java.util.OptionalLong;
+import org.skep.control.LeaderStub;
 import org.skep.control.Services;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;

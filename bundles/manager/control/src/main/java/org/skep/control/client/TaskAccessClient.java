@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.LeaderStub;
 import org.skep.control.TaskAccess;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.ExecAnswer;

@@ -1,12 +1,13 @@
 package org.skep.control.client;
 
-import static org.skep.control.client.LeaderStub.reference;
+import static org.skep.control.LeaderStub.reference;
 
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.control.LeaderStub;
 import org.skep.control.Tasks;
 import org.skep.control.status.ServiceTasks;
 import org.skep.protocol.Node;

@@ -2,6 +2,7 @@ package org.skep.control.client;
 
 import java.io.InputStream;
 import java.util.function.Supplier;
+import org.skep.control.LeaderStub;
 import org.skep.control.Upgrades;
 import org.skep.control.server.cluster.UpgradeOperations;
 import org.skep.protocol.control.GetClusterRequest;

@@ -11,7 +11,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -56,8 +55,6 @@ import org.skep.protocol.reach.ExecStart;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.RelocatePolicy;
-import org.skep.protocol.volume.SnapshotDeletion;
-import org.skep.protocol.volume.SnapshotSelection;
 
 /**
  * Tests the leader's authorization of calls that come directly through another manager, without a shell or API
@@ -68,14 +65,6 @@ class AuthorizationTest extends AuthorizationTestBase {
     static Stream<Arguments> calls() {
         return Stream.of(
                 row("list services", Role.VIEWER, control -> control.services().list()),
-                row("list snapshots", Role.VIEWER, control -> control.volumeBackups()
-                        .snapshots("data", SnapshotSelection.getDefaultInstance())),
-                row("list snapshots on a node", Role.OPERATOR, control -> control.volumeBackups()
-                        .snapshots(
-                                "data",
-                                SnapshotSelection.newBuilder().setNode("b").build())),
-                row("delete snapshots", Role.ADMIN, control -> control.volumeBackups()
-                        .forget("data", SnapshotDeletion.getDefaultInstance())),
                 row("create a service", Role.OPERATOR, control -> control.services()
                         .create(spec(task -> {}), BY)),
                 row("remove a stack", Role.OPERATOR, control -> control.stacks().remove("none")),
@@ -304,23 +293,12 @@ class AuthorizationTest extends AuthorizationTestBase {
                                 .setAnnotations(named("code"))
                                 .setRelocate(RelocatePolicy.EMPTY)
                                 .build())),
-                action("move", control -> control.volumes().move("code", "none")),
                 action("use a node", control -> control.volumes()
                         .update(updateOfCode().setUseNode("none").build())),
                 action("start empty", control -> control.volumes()
                         .update(updateOfCode().setStartEmpty(true).build())),
                 action("create in the engine", control -> control.hostAccess()
                         .createVolume("code", Driver.getDefaultInstance())),
-                action("restore", control -> control.volumeBackups()
-                        .restore("code", SnapshotSelection.getDefaultInstance())),
-                action("restore into another volume", control -> control.volumeBackups()
-                        .restore(
-                                "etc",
-                                SnapshotSelection.newBuilder()
-                                        .setSourceVolume("code")
-                                        .build())),
-                action("remove the backup schedule", control -> control.volumeBackups()
-                        .setPolicy("code", Optional.empty())),
                 action(
                         "add a route",
                         control -> update(control, web -> web.getAnnotationsBuilder()

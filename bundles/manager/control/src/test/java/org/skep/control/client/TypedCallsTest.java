@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.control.Clusters;
+import org.skep.control.LeaderStub;
 import org.skep.control.Plugins;
 import org.skep.control.Services;
 import org.skep.protocol.ClusterSpec;

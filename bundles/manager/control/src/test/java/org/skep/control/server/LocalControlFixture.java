@@ -27,8 +27,6 @@ import org.skep.control.server.service.TaskOperations;
 import org.skep.control.server.stack.MigrationOperations;
 import org.skep.control.server.stack.StackOperations;
 import org.skep.control.server.volume.VolumeOperations;
-import org.skep.control.server.volume.backup.BackupTargetOperations;
-import org.skep.control.server.volume.backup.VolumeBackupOperations;
 import org.skep.protocol.session.LogBroker;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Consensus;
@@ -84,8 +82,6 @@ public final class LocalControlFixture {
                         new RebalanceOperations(access),
                         events,
                         new BackupOperations(access, networks, volumes, strategies, drivers),
-                        new BackupTargetOperations(access),
-                        new VolumeBackupOperations(access, taskAccess),
                         new UserOperations(access, taskAccess))
                 .forEach(methods::bindProvider);
     }

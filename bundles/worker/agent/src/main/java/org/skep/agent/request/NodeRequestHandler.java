@@ -1,6 +1,7 @@
 package org.skep.agent.request;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -8,15 +9,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import org.skep.agent.InterruptibleWork;
-import org.skep.agent.backup.VolumeBackupHandler;
 import org.skep.agent.task.ControllerHandle;
 import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.task.TaskManager;
+import org.skep.agent.volume.VolumeDirectories;
 import org.skep.agent.volume.VolumeReporter;
-import org.skep.agent.volume.VolumeTransferSession;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.reach.FromNode;
+import org.skep.protocol.reach.Problem;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.UsageQuestion;
 import org.skep.protocol.session.MessageSink;
@@ -35,9 +37,8 @@ public final class NodeRequestHandler {
     private final NetworkProbe networkProbe;
     private final TaskAttachments attachments;
     private final SwarmAccessCopy userAccessCopy;
-    private final VolumeBackupHandler backups;
+    private final List<NodeRequestProvider> providers;
     private final Set<TaskExecSession> execSessions = ConcurrentHashMap.newKeySet();
-    private final Set<VolumeTransferSession> transfers = ConcurrentHashMap.newKeySet();
 
     /** @param tasks looks up a task of this node by ID; returns null for unknown IDs */
     public NodeRequestHandler(
@@ -47,14 +48,14 @@ public final class NodeRequestHandler {
             NetworkProbe networkProbe,
             TaskAttachments attachments,
             SwarmAccessCopy userAccessCopy,
-            VolumeBackupHandler backups) {
+            List<NodeRequestProvider> providers) {
         this.blockingExecutor = blockingExecutor;
         this.tasks = tasks;
         this.engineQueries = engineQueries;
         this.networkProbe = networkProbe;
         this.attachments = attachments;
         this.userAccessCopy = userAccessCopy;
-        this.backups = backups;
+        this.providers = providers;
     }
 
     /**
@@ -90,13 +91,6 @@ public final class NodeRequestHandler {
                     respondInBackground(request, session, () -> FromNode.newBuilder()
                             .setVolumeReport(new VolumeReporter(attachments).report(request.getVolumeQuery()))
                             .build());
-                case VOLUME_TRANSFER -> {
-                    VolumeTransferSession transfer =
-                            new VolumeTransferSession(request.getVolumeTransfer(), attachments, blockingExecutor);
-                    MessageSink<FromNode> responseStream = session.converseBulk(request.getId(), transfer);
-                    transfers.add(transfer);
-                    transfer.start(responseStream).thenRun(() -> transfers.remove(transfer));
-                }
                 case PROCESSES -> {
                     ProcessLister lister =
                             new ProcessLister(findRunning(request.getProcesses().getTaskId()));
@@ -104,19 +98,32 @@ public final class NodeRequestHandler {
                             .setProcesses(lister.listProcesses(request.getProcesses()))
                             .build());
                 }
-                case VOLUME_BACKUP ->
-                    respondInBackground(request, session, () -> FromNode.newBuilder()
-                            .setVolumeBackup(backups.handle(request.getVolumeBackup()))
-                            .build());
                 case ACCESS ->
                     respondInBackground(request, session, () -> FromNode.newBuilder()
                             .setAccess(userAccessCopy.update(request.getAccess()))
                             .build());
                 case WHAT_NOT_SET -> LOG.warn("ignoring a manager request that this version does not support");
+                default -> delegate(request, session);
             }
         } catch (SkepException e) {
             LOG.debug("the request was cancelled: {}", e.getMessage());
         }
+    }
+
+    private void delegate(ReachRequest request, WorkerSession session) {
+        for (NodeRequestProvider provider : providers) {
+            if (provider.start(request, session, VolumeDirectories.of(attachments), blockingExecutor)) {
+                return;
+            }
+        }
+        String type = request.getWhatCase().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        Problem.Builder problem = Problem.newBuilder()
+                .setCode(ErrorCodes.BUNDLE_STOPPED)
+                .setMessage("the bundle that handles a " + type + " is stopped; on that node, find the bundle with"
+                        + " \"bundle ls\", and start it with \"bundle start\"");
+        respondInBackground(request, session, () -> FromNode.newBuilder()
+                .setProblem(problem)
+                .build());
     }
 
     private void respondInBackground(
@@ -154,9 +161,9 @@ public final class NodeRequestHandler {
                         execSession.failed("the runtime driver of the task's node was stopped or replaced"));
     }
 
-    /** Aborts all exec sessions and volume transfers when the manager session ends. */
+    /** Aborts all exec sessions when the manager session ends. */
     public void closeAll() {
         List.copyOf(execSessions).forEach(TaskExecSession::abort);
-        List.copyOf(transfers).forEach(VolumeTransferSession::end);
+        providers.forEach(NodeRequestProvider::sessionEnded);
     }
 }

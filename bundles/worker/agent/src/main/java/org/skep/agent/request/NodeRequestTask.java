@@ -12,18 +12,19 @@ import org.skep.protocol.session.MessageSink;
  * Computes the single response to a manager's request in the background. As an {@link MessageSink}, this object receives the
  * manager's side of the stream, and interrupts the work if the manager ends the stream.
  */
-final class NodeRequestTask implements MessageSink<ToNode> {
+public final class NodeRequestTask implements MessageSink<ToNode> {
 
     private final CompletableFuture<FromNode> response = new CompletableFuture<>();
     private final InterruptibleWork<FromNode> work;
 
-    NodeRequestTask(InterruptibleWork.Work<FromNode> work) {
+    public NodeRequestTask(InterruptibleWork.Work<FromNode> work) {
         this.work = new InterruptibleWork<>(work, FromNode.getDefaultInstance(), response::complete);
     }
 
-    void start(Executor blockingExecutor, MessageSink<FromNode> responseStream) {
+    /** @return completes when the work has ended */
+    public CompletionStage<?> start(Executor blockingExecutor, MessageSink<FromNode> responseStream) {
         blockingExecutor.execute(work);
-        response.thenAccept(
+        return response.thenAccept(
                 result -> responseStream.take(result).whenComplete((unused, failure) -> responseStream.end()));
     }
 

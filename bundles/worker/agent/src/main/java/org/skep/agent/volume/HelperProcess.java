@@ -8,23 +8,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** A program that works on a volume. Closing this object kills the program and its children. */
-final class HelperProcess implements AutoCloseable {
+public final class HelperProcess implements AutoCloseable {
     private final Process process;
 
-    HelperProcess(ProcessBuilder builder) throws IOException {
+    public HelperProcess(ProcessBuilder builder) throws IOException {
         process = builder.start();
     }
 
-    OutputStream input() {
+    public OutputStream input() {
         return process.getOutputStream();
     }
 
-    InputStream output() {
+    public InputStream output() {
         return process.getInputStream();
     }
 
     /** Reads the standard error to its end, and returns the first line that describes a problem. */
-    String firstError() {
+    public String firstError() {
         try (BufferedReader errors = process.errorReader(StandardCharsets.UTF_8)) {
             String first = "";
             for (String line = errors.readLine(); line != null; line = errors.readLine()) {
@@ -36,7 +36,7 @@ final class HelperProcess implements AutoCloseable {
         }
     }
 
-    int waitFor() throws InterruptedException {
+    public int waitFor() throws InterruptedException {
         return process.waitFor();
     }
 

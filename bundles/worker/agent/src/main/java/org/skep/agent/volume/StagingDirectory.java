@@ -15,11 +15,11 @@ import org.skep.api.SkepException;
 import org.skep.api.file.DirectoryTree;
 
 /** The directory that receives a volume during a move. It is beside the volume's directory, and tasks never mount it. */
-record StagingDirectory(Path volume) {
+public record StagingDirectory(Path volume) {
     /** Allows for file systems whose timestamps are coarser than the clock. */
     private static final Duration TIMESTAMP_MARGIN = Duration.ofSeconds(2);
 
-    Path path() {
+    public Path path() {
         return volume.resolveSibling("_incoming");
     }
 
@@ -28,7 +28,7 @@ record StagingDirectory(Path volume) {
     }
 
     /** Starts with an empty directory, because an interrupted copy may have left files that only appear up to date. */
-    void reset(long requiredBytes) throws IOException {
+    public void reset(long requiredBytes) throws IOException {
         delete();
         long free = Files.getFileStore(volume).getUsableSpace();
         if (free < requiredBytes) {
@@ -46,7 +46,7 @@ record StagingDirectory(Path volume) {
      * modification times, but further writes to such a file may leave both unchanged: writes within one clock tick, and
      * writes to a mapped page that is already dirty.
      */
-    void invalidateFilesModifiedSince(Instant start) throws IOException {
+    public void invalidateFilesModifiedSince(Instant start) throws IOException {
         FileTime limit = FileTime.from(start.minus(TIMESTAMP_MARGIN));
         Files.walkFileTree(path(), new SimpleFileVisitor<>() {
             @Override
@@ -60,7 +60,7 @@ record StagingDirectory(Path volume) {
     }
 
     /** Replaces the volume's directory atomically. The kernel refuses that unless the volume's directory is empty. */
-    void install() throws IOException {
+    public void install() throws IOException {
         Files.move(path(), volume, StandardCopyOption.ATOMIC_MOVE);
         try (FileChannel parent = FileChannel.open(volume.getParent())) {
             parent.force(true);

@@ -43,9 +43,4 @@ class StagingDirectoryTest {
         assertThatThrownBy(staging::install).isInstanceOf(IOException.class);
         assertThat(file).hasContent("precious");
     }
-
-    @Test
-    void namesMissingRsync() {
-        assertThatThrownBy(() -> Rsync.requireInstalled(root.toString())).hasMessage("rsync is not installed");
-    }
 }

@@ -1,2 +1,7 @@
 /** Updates, promotes, demotes and removes nodes. */
+@Version("0.1.0")
+@Export(attribute = "x-internal:=true")
 package org.skep.control.server.node;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -15,10 +15,10 @@ import org.skep.store.Store;
  * Marks the copies of a volume that tasks no longer use, on their nodes. A node rejects a task that expects current data
  * on a marked copy, which happens when the swarm is restored from an earlier backup.
  */
-record OutdatedCopies(Store store, VolumeNodes nodes) {
+public record OutdatedCopies(Store store, VolumeNodes nodes) {
 
     /** Does nothing for a current copy, or while the current data is unreachable. */
-    void mark(String volumeId, Node node) throws InterruptedException {
+    public void mark(String volumeId, Node node) throws InterruptedException {
         Optional<Volume> volume = store.view().volumes().get(volumeId).filter(stored -> isOutdatedOn(stored, node));
         if (volume.isEmpty() || node.getDescription().getFeatureLevel() < FeatureLevel.VOLUME_MARKERS) {
             return;
@@ -27,7 +27,7 @@ record OutdatedCopies(Store store, VolumeNodes nodes) {
         VolumeData copy = nodes.query(node, name, false);
         if (!copy.getExists()
                 || copy.getMarker().hasOutdatedAt()
-                || VolumeCleanup.findReachableData(volume.get(), store.view(), nodes)
+                || nodes.findReachableData(volume.get(), store.view())
                         .filter(current -> !VolumeLocations.isSameDirectory(current, copy))
                         .isEmpty()) {
             return;

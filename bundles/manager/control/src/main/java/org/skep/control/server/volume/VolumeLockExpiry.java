@@ -13,13 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Removes the locks of volumes that are no longer renewed. The timers need no agreement between managers' clocks. */
-final class VolumeLockExpiry implements Reconciler {
+public final class VolumeLockExpiry implements Reconciler {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeLockExpiry.class);
 
     private final Store store;
     private Timers timers;
 
-    VolumeLockExpiry(Store store) {
+    public VolumeLockExpiry(Store store) {
         this.store = store;
     }
 

@@ -4,14 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import org.skep.api.SkepException;
-import org.skep.protocol.Ids;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
-import org.skep.protocol.RecoveryAdvice;
 import org.skep.protocol.Resources;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
@@ -21,87 +18,17 @@ import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.placement.Platforms;
 import org.skep.protocol.placement.PublishedPorts;
-import org.skep.protocol.volume.VolumeLocation;
-import org.skep.protocol.volume.VolumeMove;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
 
 /** Checks that a volume's data can change its node. */
 public record VolumeMoveValidator(View view) {
-    /** Returns the volume and the volumes that must move with it, each with the queued move. */
-    List<Volume> queue(Volume volume, Node destination) {
-        String name = Names.of(volume);
-        requireTracked(volume);
-        VolumeLease.requireIdle(volume);
-        VolumeUse use = new VolumeUse(view);
-        VolumeLocation source = source(volume, use);
-        if (source.getNodeId().equals(destination.getId())) {
-            throw refused("volume " + name + " is already on node " + Names.of(destination), "");
-        }
-        requireReady(view.nodes()
-                .get(source.getNodeId())
-                .orElseThrow(() -> refused(
-                        "the data of volume " + name + " is on node " + VolumeLocations.nodeName(source)
-                                + ", which was removed",
-                        new RecoveryAdvice(volume).all())));
 
-        VolumeMove move = VolumeMove.newBuilder()
-                .setId(Ids.random())
-                .setFromNodeId(source.getNodeId())
-                .setToNodeId(destination.getId())
-                .build();
-        List<Volume> group = use.movingTogether(volume, source.getNodeId());
-        for (Volume member : group) {
-            VolumeLease.requireIdle(member);
-            use.tasks(member).stream()
-                    .filter(VolumeUse::isActive)
-                    .forEach(task -> requireSingleSlot(task, member, use));
-            requireTasksCanRun(member, destination);
-        }
-        return group.stream()
-                .map(member -> member.toBuilder().setMove(move).build())
-                .toList();
-    }
-
-    static void requireTracked(Volume volume) {
+    public static void requireTracked(Volume volume) {
         if (!VolumeLocations.isTracked(volume)) {
             throw refused(
                     "Skep does not manage the data of volume " + Names.of(volume),
                     "this applies only to the driver local without options");
-        }
-    }
-
-    private static VolumeLocation source(Volume volume, VolumeUse use) {
-        String name = Names.of(volume);
-        List<VolumeLocation> current = VolumeLocations.current(volume);
-        if (current.isEmpty()) {
-            throw refused(
-                    "no node has current data of volume " + name, "\"volume inspect " + name + "\" lists its data");
-        }
-        Set<String> inUse = use.liveTasks(volume).stream().map(Task::getNodeId).collect(Collectors.toSet());
-        List<VolumeLocation> candidates = current.size() == 1
-                ? current
-                : current.stream()
-                        .filter(location -> inUse.contains(location.getNodeId()))
-                        .toList();
-        if (candidates.size() != 1 || volume.getUndecided()) {
-            throw refused(
-                    "volume " + name + " has separate data on " + current.size() + " nodes",
-                    "choose the data with \"volume update " + name + " --use-node NODE\" first");
-        }
-        return candidates.get(0);
-    }
-
-    private static void requireSingleSlot(Task task, Volume volume, VolumeUse use) {
-        String service = task.getServiceAnnotations().getName();
-        boolean shared = VolumeUse.mounts(task.getSpec()).stream()
-                .anyMatch(
-                        mount -> use.volume(task, mount).equals(Optional.of(volume)) && !use.isSingleSlot(task, mount));
-        if (shared) {
-            throw refused(
-                    "volume " + Names.of(volume) + " does not belong to one replica of service " + service,
-                    "scale the service to 1, or remove it, first");
         }
     }
 
@@ -184,7 +111,7 @@ public record VolumeMoveValidator(View view) {
         }
     }
 
-    static void requireReady(Node node) {
+    public static void requireReady(Node node) {
         if (node.getStatus().getState() != NodeStatus.State.READY) {
             throw refused("node " + Names.of(node) + " is not ready", "run \"node ls\" to check the node's status");
         }
@@ -194,7 +121,7 @@ public record VolumeMoveValidator(View view) {
         }
     }
 
-    private static SkepException refused(String reason, String hint) {
+    public static SkepException refused(String reason, String hint) {
         return SkepException.state("VOLUME_UNCHANGED", reason, hint);
     }
 }

@@ -19,7 +19,6 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.RandomNames;
 import org.skep.control.server.exec.TaskAccessOperations;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.validation.SpecLimits;
 import org.skep.protocol.Annotations;
@@ -85,9 +84,6 @@ public final class VolumeOperations implements ControlMethods {
                 ControlGrpc.getRemoveVolumeMethod(),
                 call -> VolumeRemoval.newBuilder().addAllLeft(remove(call)).build());
         api.addUnary(ControlGrpc.getUpdateVolumeMethod(), this::update);
-        api.addUnary(ControlGrpc.getMoveVolumeMethod(), call -> VolumeList.newBuilder()
-                .addAllVolumes(move(call.getReference(), call.getNode()))
-                .build());
     }
 
     public List<Volume> list() {
@@ -211,16 +207,6 @@ public final class VolumeOperations implements ControlMethods {
         Volume volume = get(request.getReference());
         new VolumeUpdater(store, taskAccess).update(volume, request);
         return get(volume.getId());
-    }
-
-    /** Queues a move, and returns the volumes that move. */
-    public List<Volume> move(String reference, String node) {
-        return store.update(tx -> {
-            Volume volume = find(tx, reference);
-            List<Volume> group = new VolumeMoveValidator(tx).queue(volume, NodeOperations.findByNameOrId(tx, node));
-            group.forEach(tx::update);
-            return group;
-        });
     }
 
     /**

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Searches the nodes for data that existed before a volume's first task, such as a volume of the engine. After a restore
  * of the swarm, also finds the data that has moved since the backup.
  */
-final class VolumeSearch implements Reconciler {
+public final class VolumeSearch implements Reconciler {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeSearch.class);
 
     private static final int NAMES_PER_REQUEST = 200;
@@ -36,7 +36,7 @@ final class VolumeSearch implements Reconciler {
     /** Whether a volume waits until more nodes can answer. */
     private boolean awaitingNodes;
 
-    VolumeSearch(Store store, NodeRequestBroker broker) {
+    public VolumeSearch(Store store, NodeRequestBroker broker) {
         this.store = store;
         this.broker = broker;
     }

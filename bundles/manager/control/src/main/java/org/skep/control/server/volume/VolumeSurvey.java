@@ -1,14 +1,10 @@
 package org.skep.control.server.volume;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
+import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
@@ -18,95 +14,25 @@ import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Store;
 import org.skep.store.View;
-import org.skep.store.volume.VolumeLease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Periodically measures the data of volumes, and cleans up after operations on nodes that were unreachable. */
-final class VolumeSurvey {
-    static final Duration INTERVAL = Duration.ofSeconds(5);
-
-    /** Measuring reads every directory, so the interval for a location doubles up to this limit. */
-    private static final Duration MAX_INTERVAL = Duration.ofMinutes(10);
-
+/** Periodically measures the data of volumes, marks outdated copies, and follows hosts that have joined again. */
+public final class VolumeSurvey {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeSurvey.class);
-
-    /** If any of these values changes, the location's interval starts again. */
-    private record Key(
-            String volumeId,
-            String nodeId,
-            VolumeLocation.State state,
-            boolean nodeReady,
-            String moveId,
-            boolean restored) {}
-
-    private record Schedule(Instant next, Duration interval) {}
 
     private final Store store;
     private final NodeRequestBroker broker;
-    private final InstantSource clock;
-    private Map<Key, Schedule> schedules = new HashMap<>();
+    private final LocationSchedule schedule;
 
-    VolumeSurvey(Store store, NodeRequestBroker broker, InstantSource clock) {
+    public VolumeSurvey(Store store, NodeRequestBroker broker, InstantSource clock) {
         this.store = store;
         this.broker = broker;
-        this.clock = clock;
+        this.schedule = new LocationSchedule(clock);
     }
 
-    void run() throws InterruptedException {
-        View view = store.view();
-        Map<Key, Schedule> previous = schedules;
-        schedules = new HashMap<>();
-        for (Volume volume : view.volumes().all()) {
-            if (VolumeLease.isIdle(volume)) {
-                cleanUpRestores(volume, view);
-            }
-            for (VolumeLocation location : volume.getLocationsList()) {
-                boolean ready = view.nodes()
-                        .get(location.getNodeId())
-                        .filter(VolumeNodes::isReady)
-                        .isPresent();
-                Key key = new Key(
-                        volume.getId(),
-                        location.getNodeId(),
-                        location.getState(),
-                        ready,
-                        volume.getMove().getId(),
-                        volume.getRestored());
-                Schedule schedule = previous.getOrDefault(key, new Schedule(Instant.MIN, INTERVAL));
-                if (VolumeLease.isIdle(volume) && !clock.instant().isBefore(schedule.next())) {
-                    boolean done = tryVisit(volume, location);
-                    Duration interval = done ? schedule.interval().multipliedBy(2) : schedule.interval();
-                    schedule = new Schedule(
-                            clock.instant().plus(schedule.interval()),
-                            interval.compareTo(MAX_INTERVAL) < 0 ? interval : MAX_INTERVAL);
-                }
-                schedules.put(key, schedule);
-            }
-        }
-    }
-
-    private void cleanUpRestores(Volume volume, View view) throws InterruptedException {
-        for (String nodeId : volume.getBackup().getRestoreNodeIdsList()) {
-            Optional<Node> node = view.nodes().get(nodeId);
-            if (node.isPresent() && !VolumeNodes.isReady(node.get())) {
-                continue;
-            }
-            try {
-                if (node.isPresent() && query(node.get(), volume, false).getExists()) {
-                    new VolumeNodes(broker, () -> {}).cleanUpRestore(node.get(), Names.of(volume));
-                }
-                store.update(tx -> {
-                    tx.volumes()
-                            .get(volume.getId())
-                            .filter(VolumeLease::isIdle)
-                            .ifPresent(stored -> tx.update(VolumeLocations.withRestoreFiles(stored, nodeId, false)));
-                    return null;
-                });
-            } catch (SkepException e) {
-                LOG.debug("cannot clean up a restore of volume {}: {}", Names.of(volume), e.getMessage());
-            }
-        }
+    public void run() throws InterruptedException {
+        schedule.visitDue(store.view(), this::tryVisit);
     }
 
     /** @return false if the visit is to be repeated soon */
@@ -114,16 +40,17 @@ final class VolumeSurvey {
         try {
             View view = store.view();
             Optional<Node> node = view.nodes().get(location.getNodeId());
-            if (VolumeCleanup.leftovers(volume, view).contains(location)) {
-                try (VolumeLease lease = VolumeLease.acquire(store, volume.getId(), "cleanup")) {
-                    new VolumeCleanup(store, new VolumeNodes(broker, lease::keepAlive), lease)
-                            .run(List.of(volume.getId()));
-                }
-            } else if (node.isEmpty()) {
+            // The leftovers of moves are only marked, because they are about to be deleted.
+            boolean leftover = DeletionRules.isDisposable(location);
+            if (node.isEmpty() && !leftover) {
                 followRejoinedHost(volume, location, view);
                 return false;
-            } else if (VolumeNodes.isReady(node.get())) {
+            }
+            if (node.filter(VolumeNodes::isReady).isPresent()) {
                 new OutdatedCopies(store, new VolumeNodes(broker, () -> {})).mark(volume.getId(), node.get());
+                if (leftover) {
+                    return true;
+                }
                 VolumeData data = query(node.get(), volume, true);
 
                 change(

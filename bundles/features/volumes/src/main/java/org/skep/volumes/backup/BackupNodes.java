@@ -1,0 +1,78 @@
+package org.skep.volumes.backup;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import org.skep.api.SkepException;
+import org.skep.control.server.ControlErrors;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeSpec;
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.volume.VolumeLocation;
+import org.skep.store.View;
+import org.skep.store.volume.DrainRules;
+
+/** Selects and checks the node that runs restic. */
+record BackupNodes(View view) {
+    private static final int REQUIRED_FEATURE_LEVEL = 2;
+
+    /** Returns the only node with the volume's current data. */
+    Node withData(Volume volume, String hint) {
+        List<VolumeLocation> locations = VolumeLocations.current(volume);
+        String name = Names.of(volume);
+        if (locations.isEmpty()) {
+            throw SkepException.state("VOLUME_NO_DATA", "no node has data of volume " + name, hint);
+        }
+        if (locations.size() > 1) {
+            throw SkepException.state(
+                    "VOLUME_ON_SEVERAL_NODES",
+                    "several nodes have their own data of volume " + name + ": "
+                            + locations.stream().map(VolumeLocations::nodeName).collect(Collectors.joining(", ")),
+                    "give each replica its own volume, with {{.Task.Slot}} in the name");
+        }
+        VolumeLocation location = locations.get(0);
+        return view.nodes()
+                .get(location.getNodeId())
+                .filter(BackupNodes::isReady)
+                .map(BackupNodes::requireUsable)
+                .orElseThrow(() -> SkepException.state(
+                        "NODE_UNREACHABLE",
+                        "the data of volume " + name + " is on node " + VolumeLocations.nodeName(location)
+                                + ", which is down",
+                        hint));
+    }
+
+    Node withId(String nodeId) {
+        return requireUsable(view.nodes().get(nodeId).orElseThrow(() -> ControlErrors.notFound("node", nodeId)));
+    }
+
+    static boolean isReady(Node node) {
+        return node.getStatus().getState() == NodeStatus.State.READY;
+    }
+
+    private static Node requireUsable(Node node) {
+        if (!isReady(node)) {
+            throw SkepException.state("NODE_UNREACHABLE", "node " + Names.of(node) + " is down", "");
+        }
+        if (node.getDescription().getFeatureLevel() < REQUIRED_FEATURE_LEVEL) {
+            throw SkepException.state(
+                    "OLDER_NODE",
+                    "Skep on node " + Names.of(node) + " does not support volume backups",
+                    "upgrade the node first");
+        }
+        return node;
+    }
+
+    /** A paused or drained node would not start the replacements of stopped tasks. */
+    static void requireActive(Node node, Volume volume) {
+        if (node.getSpec().getAvailability() != NodeSpec.Availability.ACTIVE && !DrainRules.staysInUse(volume, node)) {
+            String name = Names.of(node);
+            throw SkepException.state(
+                    "NODE_NOT_ACTIVE",
+                    "node " + name + " is paused or drained, so the volume's tasks could not start there afterwards",
+                    "run \"node update --availability active " + name + "\"");
+        }
+    }
+}

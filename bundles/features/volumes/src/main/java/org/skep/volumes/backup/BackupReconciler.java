@@ -1,0 +1,286 @@
+package org.skep.volumes.backup;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.osgi.service.component.ComponentConstants;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.control.schedule.CronSchedule;
+import org.skep.protocol.Names;
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Times;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.protocol.volume.VolumeBackupStatus;
+import org.skep.store.Change;
+import org.skep.store.Kind;
+import org.skep.store.Store;
+import org.skep.store.View;
+import org.skep.store.loop.Loop;
+import org.skep.store.loop.Loops;
+import org.skep.store.loop.Reconciler;
+import org.skep.store.loop.StoreLoop;
+import org.skep.store.loop.Timers;
+import org.skep.store.volume.VolumeLease;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Queues the backups that are due, starts queued runs, and fails the runs that an earlier leader left unfinished. */
+@Component(service = {})
+@SatisfyingConditionTarget("(osgi.condition.id=skep.leader)")
+public final class BackupReconciler implements Reconciler {
+    /** Scheduled backups wait while this many runs are in progress. Runs on demand start immediately. */
+    private static final int MAX_CONCURRENT_RUNS = 4;
+
+    /** Limits the delay of a due backup after the wall clock was changed. */
+    private static final Duration MAX_TIMER_DELAY = Duration.ofMinutes(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupReconciler.class);
+
+    private final Store store;
+    private final NodeRequestBroker broker;
+    private final Loop loop;
+
+    /** The threads of the runs that this instance started, by run ID. Used only on the loop. */
+    private final Map<String, Thread> threads = new HashMap<>();
+
+    private StoreLoop storeLoop;
+    private Timers timers;
+    private Loop.Timer timer = () -> {};
+
+    @Activate
+    public BackupReconciler(@Reference Store store, @Reference Loops loops, @Reference NodeRequestBroker broker) {
+        this.store = store;
+        this.broker = broker;
+        this.loop = loops.open("skep-volume-backups");
+    }
+
+    @Activate
+    public void start() {
+        storeLoop = new StoreLoop(loop, store, EnumSet.of(Kind.VOLUME, Kind.NODE), this);
+    }
+
+    @Deactivate
+    public void close(int reason) throws InterruptedException {
+        storeLoop.close();
+        loop.close();
+        threads.values().forEach(Thread::interrupt);
+        for (Thread thread : threads.values()) {
+            thread.join();
+        }
+        if (reason == ComponentConstants.DEACTIVATION_REASON_BUNDLE_STOPPED) {
+            releaseVolumes();
+        }
+    }
+
+    /** No new leader takes over, so stopped tasks would otherwise wait for the locks to expire. */
+    private void releaseVolumes() throws InterruptedException {
+        try {
+            for (Volume volume : store.view().volumes().all()) {
+                if (BackupRuns.active(volume).isPresent()) {
+                    BackupRuns.update(store, volume.getId(), this::suspendRun);
+                }
+            }
+        } catch (SkepException e) {
+            LOG.warn("cannot release the volumes of interrupted backups before their locks expire: {}", e.line());
+        }
+    }
+
+    /** A backup starts again with the bundle. Any other run fails, because by then it could destroy newer data. */
+    private Volume suspendRun(Volume volume) {
+        return BackupRuns.active(volume)
+                .map(run -> withoutLock(
+                        run,
+                        run.hasBackup() && !run.getCancelRequested()
+                                ? BackupRuns.change(
+                                        volume, run.getId(), queued -> queued.setState(VolumeBackupRun.State.QUEUED)
+                                                .clearStep())
+                                : BackupRuns.fail(
+                                        volume,
+                                        run.getId(),
+                                        interrupted(run, "the bundle org.skep.volumes was stopped"),
+                                        loop.now())))
+                .orElse(volume);
+    }
+
+    private static SkepException interrupted(VolumeBackupRun run, String cause) {
+        return SkepException.state(
+                "BACKUP_INTERRUPTED",
+                cause + " during the operation",
+                run.hasRestore() ? BackupRunner.REPEAT_RESTORE : "try again");
+    }
+
+    private static Volume withoutLock(VolumeBackupRun run, Volume volume) {
+        return volume.getLock().getOperation().equals(BackupRuns.noun(run))
+                ? volume.toBuilder().clearLock().build()
+                : volume;
+    }
+
+    @Override
+    public void attach(Timers attached) {
+        timers = attached;
+    }
+
+    @Override
+    public void changed(View view, List<Change> changes) throws InterruptedException {
+        reconcile();
+    }
+
+    @Override
+    public void resync(View view) throws InterruptedException {
+        reconcile();
+    }
+
+    private void reconcile() throws InterruptedException {
+        threads.values().removeIf(thread -> !thread.isAlive());
+        Instant now = timers.now();
+        for (Volume volume : store.view().volumes().all()) {
+            if (!advance(volume, now).equals(volume)) {
+                BackupRuns.update(store, volume.getId(), current -> advance(current, now));
+            }
+        }
+        startQueuedRuns();
+        setTimer(now);
+    }
+
+    private Volume advance(Volume volume, Instant now) {
+        return advanceSchedule(failAbandonedRun(volume, now), now);
+    }
+
+    /** Also removes the run's lock, so that stopped tasks start without waiting for the lock to expire. */
+    private Volume failAbandonedRun(Volume volume, Instant now) {
+        Optional<VolumeBackupRun> abandoned = BackupRuns.active(volume)
+                .filter(run -> run.getState() == VolumeBackupRun.State.RUNNING && !threads.containsKey(run.getId()));
+        if (abandoned.isEmpty()) {
+            return volume;
+        }
+        VolumeBackupRun run = abandoned.get();
+        return withoutLock(
+                run, BackupRuns.fail(volume, run.getId(), interrupted(run, "the leader changed or restarted"), now));
+    }
+
+    /** Queues a due backup and stores the next due time in one change, so that no leader repeats or loses a run. */
+    private static Volume advanceSchedule(Volume volume, Instant now) {
+        VolumeBackupPolicy policy = volume.getSpec().getBackup();
+        VolumeBackupStatus status = volume.getBackup();
+        if (!policy.getSchedule().equals(status.getSchedule())
+                || !policy.getTimezone().equals(status.getTimezone())) {
+            return withNextRun(volume, now);
+        }
+        if (!status.hasNextRunAt()
+                || Times.instant(status.getNextRunAt()).isAfter(now)
+                || BackupRuns.active(volume).isPresent()) {
+            return volume;
+        }
+        VolumeBackupRun.Builder run =
+                VolumeBackupRun.newBuilder().setBackup(policy).setScheduled(true);
+        return withNextRun(BackupRuns.queue(volume, run, now), now);
+    }
+
+    private static Volume withNextRun(Volume volume, Instant now) {
+        VolumeBackupPolicy policy = volume.getSpec().getBackup();
+        VolumeBackupStatus.Builder status = volume.getBackup().toBuilder()
+                .setSchedule(policy.getSchedule())
+                .setTimezone(policy.getTimezone())
+                .clearNextRunAt();
+        if (policy.getSchedule().isEmpty()) {
+            return volume.toBuilder().setBackup(status).build();
+        }
+        try {
+            Instant next = CronSchedule.parse(policy.getSchedule(), policy.getTimezone())
+                    .next(now);
+            status.setNextRunAt(Times.timestamp(next));
+        } catch (SkepException e) {
+            // This manager's JDK may lack a time zone that an earlier leader accepted.
+            LOG.error("cannot schedule the backups of volume {}: {}", Names.of(volume), e.getMessage());
+        }
+        return volume.toBuilder().setBackup(status).build();
+    }
+
+    private void startQueuedRuns() throws InterruptedException {
+        Collection<Volume> volumes = store.view().volumes().all();
+        long running = volumes.stream()
+                .filter(volume -> hasRun(volume, VolumeBackupRun.State.RUNNING))
+                .count();
+        List<Volume> queued = volumes.stream()
+                .filter(volume -> hasRun(volume, VolumeBackupRun.State.QUEUED) && VolumeLease.isIdle(volume))
+                .filter(volume -> !volume.getBackup().getRuns(0).hasBackup() || !awaitsReconnect(volume))
+                .sorted(Comparator.comparing((Volume volume) ->
+                        Times.instant(volume.getBackup().getRuns(0).getQueuedAt())))
+                .toList();
+        for (Volume volume : queued) {
+            VolumeBackupRun run = volume.getBackup().getRuns(0);
+            if ((!run.getScheduled() || running < MAX_CONCURRENT_RUNS) && startRun(volume, run)) {
+                running++;
+            }
+        }
+    }
+
+    /** After a leader change, a backup waits until the volume's node has reconnected or is down. */
+    private boolean awaitsReconnect(Volume volume) {
+        return VolumeLocations.current(volume).stream()
+                .flatMap(location -> store.view().nodes().get(location.getNodeId()).stream())
+                .anyMatch(node -> !BackupNodes.isReady(node) && node.getStatus().getState() != NodeStatus.State.DOWN);
+    }
+
+    private static boolean hasRun(Volume volume, VolumeBackupRun.State state) {
+        return BackupRuns.active(volume).filter(run -> run.getState() == state).isPresent();
+    }
+
+    /** Returns false if the volume was locked or removed meanwhile. */
+    private boolean startRun(Volume volume, VolumeBackupRun run) throws InterruptedException {
+        VolumeLease lease;
+        try {
+            lease = VolumeLease.acquire(store, volume.getId(), BackupRuns.noun(run));
+        } catch (SkepException e) {
+            if (e.code().equals(ErrorCodes.VOLUME_BUSY) || e.code().equals(ErrorCodes.NOT_FOUND)) {
+                return false;
+            }
+            throw e;
+        }
+        lease.update(current ->
+                BackupRuns.change(current, run.getId(), started -> started.setState(VolumeBackupRun.State.RUNNING)));
+        Thread thread = new Thread(
+                new BackupRunner(store, broker, lease, volume, run, loop::now),
+                "skep-volume-" + BackupRuns.noun(run) + "-" + Names.of(volume));
+        threads.put(run.getId(), thread);
+        thread.start();
+        return true;
+    }
+
+    /** The timer also detects a run whose thread ended without writing a result. */
+    private void setTimer(Instant now) {
+        timer.cancel();
+        Optional<Duration> untilDue = store.view().volumes().all().stream()
+                .filter(volume -> volume.getBackup().hasNextRunAt())
+                .map(volume ->
+                        Duration.between(now, Times.instant(volume.getBackup().getNextRunAt())))
+                .map(delay -> delay.compareTo(Duration.ZERO) > 0 && delay.compareTo(MAX_TIMER_DELAY) < 0
+                        ? delay
+                        : MAX_TIMER_DELAY)
+                .min(Comparator.naturalOrder());
+        if (untilDue.isPresent() || !threads.isEmpty()) {
+            timer = timers.after(untilDue.orElse(MAX_TIMER_DELAY), this::reconcile);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "volume backups";
+    }
+}

@@ -1,0 +1,93 @@
+package org.skep.volumes.backup;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.skep.api.SkepException;
+import org.skep.protocol.Ids;
+import org.skep.protocol.Times;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeBackupSummary;
+import org.skep.protocol.volume.BackupProblem;
+import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.protocol.volume.VolumeBackupStatus;
+import org.skep.store.Store;
+
+/** Reads and changes the backups and restores that a volume records. */
+final class BackupRuns {
+    private static final int MAX_RUNS = 5;
+
+    private BackupRuns() {}
+
+    /** Returns the run that is queued or running. */
+    static Optional<VolumeBackupRun> active(Volume volume) {
+        return volume.getBackup().getRunsList().stream()
+                .limit(1)
+                .filter(run -> run.getState() == VolumeBackupRun.State.QUEUED
+                        || run.getState() == VolumeBackupRun.State.RUNNING)
+                .findFirst();
+    }
+
+    static String noun(VolumeBackupRun run) {
+        return VolumeBackupSummary.noun(run);
+    }
+
+    static Volume queue(Volume volume, VolumeBackupRun.Builder run, Instant now) {
+        VolumeBackupStatus status = volume.getBackup();
+        return volume.toBuilder()
+                .setBackup(status.toBuilder()
+                        .clearRuns()
+                        .addRuns(run.setId(Ids.random()).setQueuedAt(Times.timestamp(now)))
+                        .addAllRuns(status.getRunsList().subList(0, Math.min(status.getRunsCount(), MAX_RUNS - 1))))
+                .build();
+    }
+
+    /** Changes the run if it is still active. */
+    static Volume change(Volume volume, String runId, Consumer<VolumeBackupRun.Builder> change) {
+        if (active(volume).filter(run -> run.getId().equals(runId)).isEmpty()) {
+            return volume;
+        }
+        VolumeBackupStatus.Builder status = volume.getBackup().toBuilder();
+        VolumeBackupRun.Builder run = status.getRuns(0).toBuilder();
+        change.accept(run);
+        status.setRuns(0, run);
+        if (run.hasBackup() && run.getState() == VolumeBackupRun.State.SUCCEEDED) {
+            status.setLastBackup(run);
+        }
+        return volume.toBuilder().setBackup(status).build();
+    }
+
+    static Volume succeed(Volume volume, String runId, Instant now) {
+        return change(volume, runId, run -> run.setState(VolumeBackupRun.State.SUCCEEDED)
+                .clearStep()
+                .setFinishedAt(Times.timestamp(now)));
+    }
+
+    static Volume fail(Volume volume, String runId, SkepException cause, Instant now) {
+        return change(volume, runId, run -> run.setState(VolumeBackupRun.State.FAILED)
+                .clearStep()
+                .setFinishedAt(Times.timestamp(now))
+                .setProblem(BackupProblem.newBuilder()
+                        .setCode(cause.code())
+                        .setMessage(cause.getMessage())
+                        .setHint(cause.hint())));
+    }
+
+    static SkepException cancelled() {
+        return SkepException.user("CANCELLED", "a user cancelled the operation", "");
+    }
+
+    /** Writes a change to the volume, unless the volume was removed or the change has no effect. */
+    static void update(Store store, String volumeId, UnaryOperator<Volume> change) throws InterruptedException {
+        store.update(tx -> {
+            tx.volumes().get(volumeId).ifPresent(volume -> {
+                Volume changed = change.apply(volume);
+                if (!changed.equals(volume)) {
+                    tx.update(changed);
+                }
+            });
+            return null;
+        });
+    }
+}

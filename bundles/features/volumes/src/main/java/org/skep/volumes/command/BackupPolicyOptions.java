@@ -1,0 +1,102 @@
+package org.skep.volumes.command;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.skep.api.SkepException;
+import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.shell.commands.value.DurationConverter;
+import picocli.CommandLine.Option;
+
+/** Mixin for the flags that set how a volume is backed up. */
+public final class BackupPolicyOptions {
+
+    @Option(
+            names = "--target",
+            paramLabel = "TARGET",
+            completionCandidates = BackupTargetNames.class,
+            description = "Backup target (default: the volume's target)")
+    private String target;
+
+    @Option(
+            names = "--mode",
+            paramLabel = "MODE",
+            description = "'live', or 'stop' to stop the volume's tasks during the backup (default live)")
+    private String mode;
+
+    @Option(
+            names = "--before",
+            paramLabel = "COMMAND",
+            description = "Shell command to run in the volume's task before the backup, such as a dump")
+    private String before;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Time limit of a backup (default 1h in mode stop, otherwise 24h)")
+    private com.google.protobuf.Duration timeout;
+
+    @Option(names = "--keep-last", paramLabel = "N", description = "Keep the newest N snapshots")
+    private Integer keepLast;
+
+    @Option(names = "--keep-hourly", paramLabel = "N", description = "Keep one snapshot for each of N hours")
+    private Integer keepHourly;
+
+    @Option(names = "--keep-daily", paramLabel = "N", description = "Keep one snapshot for each of N days")
+    private Integer keepDaily;
+
+    @Option(names = "--keep-weekly", paramLabel = "N", description = "Keep one snapshot for each of N weeks")
+    private Integer keepWeekly;
+
+    @Option(names = "--keep-monthly", paramLabel = "N", description = "Keep one snapshot for each of N months")
+    private Integer keepMonthly;
+
+    @Option(names = "--keep-yearly", paramLabel = "N", description = "Keep one snapshot for each of N years")
+    private Integer keepYearly;
+
+    boolean isSet() {
+        return Stream.<Object>of(
+                        target,
+                        mode,
+                        before,
+                        timeout,
+                        keepLast,
+                        keepHourly,
+                        keepDaily,
+                        keepWeekly,
+                        keepMonthly,
+                        keepYearly)
+                .anyMatch(value -> value != null);
+    }
+
+    /** Changes only the settings whose flags are given. */
+    VolumeBackupPolicy applyTo(VolumeBackupPolicy.Builder policy) {
+        ifSet(target, value -> policy.setTarget(value));
+        ifSet(mode, value -> policy.setMode(parseMode(value)));
+        ifSet(before, value -> policy.clearBefore()
+                .addAllBefore(value.isBlank() ? List.<String>of() : List.of("sh", "-c", value)));
+        ifSet(timeout, value -> policy.setTimeout(value));
+        ifSet(keepLast, count -> policy.getKeepBuilder().setLast(count));
+        ifSet(keepHourly, count -> policy.getKeepBuilder().setHourly(count));
+        ifSet(keepDaily, count -> policy.getKeepBuilder().setDaily(count));
+        ifSet(keepWeekly, count -> policy.getKeepBuilder().setWeekly(count));
+        ifSet(keepMonthly, count -> policy.getKeepBuilder().setMonthly(count));
+        ifSet(keepYearly, count -> policy.getKeepBuilder().setYearly(count));
+        return policy.build();
+    }
+
+    private static <T> void ifSet(T value, Consumer<T> setter) {
+        if (value != null) {
+            setter.accept(value);
+        }
+    }
+
+    private static VolumeBackupPolicy.Mode parseMode(String text) {
+        return switch (text) {
+            case "live" -> VolumeBackupPolicy.Mode.LIVE;
+            case "stop" -> VolumeBackupPolicy.Mode.STOP;
+            default -> throw SkepException.user("INVALID_ARGUMENT", "invalid --mode " + text, "use live or stop");
+        };
+    }
+}

@@ -1,0 +1,83 @@
+package org.skep.volumes.command;
+
+import java.time.Duration;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.control.Control;
+import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Names;
+import org.skep.protocol.Volume;
+import org.skep.protocol.volume.BackupProblem;
+import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.volumes.VolumeBackups;
+
+/** Waits for a backup or restore, and prints its steps. */
+record BackupRunWaiter(Control control, VolumeBackups backups, Session session, Volume volume) {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    /** Prints the ID of the snapshot. Ctrl-C cancels the run. */
+    Outcome await(VolumeBackupRun queued) throws InterruptedException {
+        VolumeBackupRun run;
+        try {
+            run = poll(queued);
+        } catch (InterruptedException e) {
+            cancel();
+            throw e;
+        } catch (SkepException e) {
+            if (Thread.interrupted()) {
+                cancel();
+                Thread.currentThread().interrupt();
+            }
+            throw e;
+        }
+        run.getWarningsList().forEach(warning -> session.err().println("WARNING! " + warning));
+        if (run.getState() == VolumeBackupRun.State.FAILED) {
+            BackupProblem problem = run.getProblem();
+            throw SkepException.state(
+                    problem.getCode(),
+                    describeFailure(run) + Names.of(volume) + ": " + problem.getMessage(),
+                    problem.getHint());
+        }
+        return Outcome.text(DeletionRules.shortId(run.getSnapshotId()));
+    }
+
+    private static String describeFailure(VolumeBackupRun run) {
+        return switch (run.getOperationCase()) {
+            case RESTORE -> "cannot restore volume ";
+            case FORGET -> "cannot delete the snapshots of volume ";
+            case BACKUP, OPERATION_NOT_SET -> "cannot back up volume ";
+        };
+    }
+
+    private VolumeBackupRun poll(VolumeBackupRun queued) throws InterruptedException {
+        String printed = "";
+        while (true) {
+            VolumeBackupRun run = control.volumes().get(volume.getId()).getBackup().getRunsList().stream()
+                    .filter(recorded -> recorded.getId().equals(queued.getId()))
+                    .findFirst()
+                    .orElseThrow(() -> SkepException.state(
+                            ErrorCodes.OUTCOME_UNKNOWN,
+                            "volume " + Names.of(volume) + " no longer records the operation",
+                            "\"volume inspect\" shows the later operations"));
+            if (run.hasFinishedAt()) {
+                return run;
+            }
+            if (!run.getStep().isEmpty() && !run.getStep().equals(printed)) {
+                printed = run.getStep();
+                session.err().println(Names.of(volume) + ": " + printed);
+                session.err().flush();
+            }
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+    }
+
+    private void cancel() {
+        try {
+            backups.cancel(volume.getId());
+        } catch (SkepException e) {
+            session.err().println("WARNING! The operation was not cancelled: " + e.getMessage());
+        }
+    }
+}

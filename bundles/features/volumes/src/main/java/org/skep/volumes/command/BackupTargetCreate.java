@@ -1,0 +1,91 @@
+package org.skep.volumes.command;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.SkepException;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
+import org.skep.protocol.volume.BackupTarget;
+import org.skep.protocol.volume.CreateBackupTargetRequest;
+import org.skep.shell.commands.completion.SecretNames;
+import org.skep.volumes.VolumeBackups;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code backup-target create}. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backup-target create")
+@Needs(Permission.MANAGE_SWARM)
+@Command(
+        name = "create",
+        description = {
+            "Create a target for volume backups",
+            "The values of the secrets are copied. Keep the password outside the swarm too."
+        })
+public final class BackupTargetCreate implements ShellCommand {
+
+    @Parameters(paramLabel = "TARGET", description = "Name of the target")
+    private String name;
+
+    @Option(
+            names = "--repository",
+            required = true,
+            paramLabel = "LOCATION",
+            description = "An absolute path, sftp:USER@HOST:PATH or s3:URL/BUCKET")
+    private String repository;
+
+    @Option(
+            names = "--password-secret",
+            required = true,
+            paramLabel = "SECRET",
+            completionCandidates = SecretNames.class,
+            description = "Secret with the password that encrypts the backups")
+    private String passwordSecret;
+
+    @Option(
+            names = "--env-secret",
+            paramLabel = "SECRET",
+            completionCandidates = SecretNames.class,
+            description = "Secret with NAME=VALUE lines for restic, such as S3 credentials")
+    private String envSecret = "";
+
+    @Option(
+            names = {"-o", "--opt"},
+            paramLabel = "KEY=VALUE",
+            description = "Extended option of restic, such as s3.region=eu-west-1")
+    private List<String> options = new ArrayList<>();
+
+    private final VolumeBackups backups;
+
+    @Activate
+    public BackupTargetCreate(@Reference VolumeBackups backups) {
+        this.backups = backups;
+    }
+
+    @Override
+    public Outcome run(Session session) {
+        BackupTarget.Builder target = BackupTarget.newBuilder().setName(name).setRepository(repository);
+        for (String option : options) {
+            int separator = option.indexOf('=');
+            if (separator < 0) {
+                throw SkepException.user("INVALID_ARGUMENT", "--opt " + option + " has no value", "use KEY=VALUE");
+            }
+            target.putOptions(option.substring(0, separator), option.substring(separator + 1));
+        }
+        backups.createTarget(CreateBackupTargetRequest.newBuilder()
+                .setTarget(target)
+                .setPasswordSecret(passwordSecret)
+                .setEnvSecret(envSecret)
+                .build());
+        return Outcome.text(name);
+    }
+}

@@ -1,0 +1,55 @@
+package org.skep.volumes.command;
+
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
+import org.skep.shell.commands.ObjectRemover;
+import org.skep.volumes.VolumeBackups;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code backup-target rm}. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName({"backup-target rm", "backup-target remove"})
+@Needs(Permission.MANAGE_SWARM)
+@Command(
+        name = "rm",
+        description = {
+            "Remove one or more backup targets",
+            "The snapshots are kept, but the swarm deletes its copy of the password."
+        })
+public final class BackupTargetRm implements ShellCommand {
+
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "TARGET",
+            description = "Target names",
+            completionCandidates = BackupTargetNames.class)
+    private List<String> names;
+
+    @Option(
+            names = {"-f", "--force"},
+            description = "Remove the target even if volumes use it")
+    private boolean force;
+
+    private final VolumeBackups backups;
+
+    @Activate
+    public BackupTargetRm(@Reference VolumeBackups backups) {
+        this.backups = backups;
+    }
+
+    @Override
+    public Outcome run(Session session) {
+        return new ObjectRemover(force).removeEach(names, name -> backups.removeTarget(name, force));
+    }
+}

@@ -1,0 +1,115 @@
+package org.skep.volumes.command;
+
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.SkepException;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
+import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Names;
+import org.skep.protocol.Volume;
+import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.shell.commands.completion.VolumeNames;
+import org.skep.volumes.VolumeBackups;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code volume backup}: backs up a volume now, or changes its schedule. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("volume backup")
+@Needs(Permission.MANAGE_VOLUMES)
+@Command(
+        name = "backup",
+        description = {
+            "Back up a volume, or schedule its backups",
+            "Prints the ID of the snapshot. With --schedule, stores the settings and starts no backup."
+        })
+public final class VolumeBackup implements ShellCommand {
+
+    @Parameters(paramLabel = "VOLUME", description = "Volume name", completionCandidates = VolumeNames.class)
+    private String reference;
+
+    @Option(
+            names = {"-d", "--detach"},
+            description = "Exit immediately instead of waiting for the result")
+    private boolean detach;
+
+    @Mixin
+    private BackupPolicyOptions options = new BackupPolicyOptions();
+
+    @Option(names = "--schedule", paramLabel = "CRON", description = "Back up regularly, such as '0 3 * * *' or @daily")
+    private String schedule;
+
+    @Option(names = "--schedule-timezone", paramLabel = "ZONE", description = "Time zone of the schedule (default UTC)")
+    private String timezone;
+
+    @Option(names = "--no-schedule", description = "Remove the schedule and the stored settings")
+    private boolean noSchedule;
+
+    @Option(names = "--cancel", description = "Cancel the backup or restore that is in progress")
+    private boolean cancel;
+
+    private final Control control;
+    private final VolumeBackups backups;
+
+    @Activate
+    public VolumeBackup(@Reference Control control, @Reference VolumeBackups backups) {
+        this.control = control;
+        this.backups = backups;
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        checkFlags();
+        Volume volume = control.volumes().get(reference);
+        VolumeBackupPolicy.Builder stored = volume.getSpec().getBackup().toBuilder();
+        if (cancel) {
+            backups.cancel(volume.getId());
+        } else if (noSchedule) {
+            backups.setPolicy(volume.getId(), Optional.empty());
+        } else if (schedule != null) {
+            stored.setSchedule(schedule).setTimezone(timezone == null ? stored.getTimezone() : timezone);
+            backups.setPolicy(volume.getId(), Optional.of(options.applyTo(stored)));
+        } else {
+            // The stored retention could remove the day's last good snapshot when a user saves damaged data.
+            VolumeBackupPolicy requested = options.applyTo(stored.clearKeep());
+            // The leader does this too, unless it runs the previous release.
+            VolumeBackupPolicy policy =
+                    DeletionRules.keepingRetention(volume.getSpec().getBackup(), requested);
+            if (!policy.equals(requested)) {
+                session.err()
+                        .println(
+                                "WARNING! The snapshots that the stored retention keeps are not deleted. Use \"volume forget\" to delete snapshots.");
+            }
+            VolumeBackupRun run = backups.backUp(volume.getId(), policy);
+            return detach ? Outcome.done() : new BackupRunWaiter(control, backups, session, volume).await(run);
+        }
+        return Outcome.text(Names.of(volume));
+    }
+
+    private void checkFlags() {
+        if ((cancel || noSchedule) && (cancel == noSchedule || schedule != null || options.isSet())) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT",
+                    (cancel ? "--cancel" : "--no-schedule") + " cannot be combined with other flags",
+                    "");
+        }
+        if (timezone != null && schedule == null) {
+            throw SkepException.user("INVALID_ARGUMENT", "--schedule-timezone requires --schedule", "");
+        }
+        if (schedule != null && schedule.isBlank()) {
+            throw SkepException.user("INVALID_ARGUMENT", "--schedule is empty", "--no-schedule removes a schedule");
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package org.skep.volumes.command;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
+import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Names;
+import org.skep.protocol.Volume;
+import org.skep.protocol.volume.SnapshotDeletion;
+import org.skep.protocol.volume.SnapshotSelection;
+import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.shell.commands.Confirmation;
+import org.skep.shell.commands.completion.VolumeNames;
+import org.skep.volumes.VolumeBackups;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code volume forget}: deletes snapshots that the user names. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("volume forget")
+@Needs(Permission.MANAGE_SWARM)
+@Command(
+        name = "forget",
+        description = {"Delete backups of a volume", "Prompts for confirmation unless --force is given."})
+public final class VolumeForget implements ShellCommand {
+
+    @Parameters(
+            index = "0",
+            paramLabel = "VOLUME",
+            description = "Volume name",
+            completionCandidates = VolumeNames.class)
+    private String reference;
+
+    @Parameters(index = "1..*", paramLabel = "SNAPSHOT", description = "Snapshot IDs")
+    private List<String> ids = List.of();
+
+    @Option(names = "--series", paramLabel = "SERIES", description = "Delete all snapshots of this series")
+    private String series;
+
+    @Mixin
+    private RepositoryOptions repository = new RepositoryOptions();
+
+    @Option(
+            names = {"-f", "--force"},
+            description = "Do not prompt for confirmation")
+    private boolean force;
+
+    private final Control control;
+    private final VolumeBackups backups;
+
+    @Activate
+    public VolumeForget(@Reference Control control, @Reference VolumeBackups backups) {
+        this.control = control;
+        this.backups = backups;
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        if (ids.isEmpty() == (series == null)) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT", "specify either snapshots or --series", "\"volume snapshots\" lists both");
+        }
+        Volume volume = control.volumes().get(reference);
+        SnapshotSelection selection = repository.selection(control);
+        List<VolumeSnapshot> chosen = choose(backups.snapshots(volume.getId(), selection));
+        String warning = "This will delete these snapshots of volume " + Names.of(volume) + "."
+                + chosen.stream()
+                        .map(snapshot -> "\n  " + VolumeSnapshots.describe(snapshot))
+                        .collect(Collectors.joining());
+        if (!force && !new Confirmation(session).confirm(warning)) {
+            throw SkepException.user("CANCELLED", "volume forget has been cancelled", "");
+        }
+        List<String> chosenIds = chosen.stream().map(VolumeSnapshot::getId).toList();
+        new BackupRunWaiter(control, backups, session, volume)
+                .await(backups.forget(
+                        volume.getId(),
+                        SnapshotDeletion.newBuilder()
+                                .setRepository(selection)
+                                .addAllSnapshotIds(chosenIds)
+                                .build()));
+        return new Outcome.Text(chosenIds.stream().map(DeletionRules::shortId).toList());
+    }
+
+    private List<VolumeSnapshot> choose(List<VolumeSnapshot> all) {
+        if (series == null) {
+            return ids.stream()
+                    .map(id -> DeletionRules.findSnapshot(all, id))
+                    .distinct()
+                    .toList();
+        }
+        List<VolumeSnapshot> chosen = all.stream()
+                .filter(snapshot -> DeletionRules.series(snapshot).equals(series))
+                .toList();
+        if (chosen.isEmpty()) {
+            throw SkepException.state(
+                    ErrorCodes.NOT_FOUND,
+                    "the repository has no series " + series,
+                    "\"volume snapshots\" lists the series");
+        }
+        return chosen;
+    }
+}

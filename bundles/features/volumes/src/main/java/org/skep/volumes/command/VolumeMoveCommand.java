@@ -1,0 +1,66 @@
+package org.skep.volumes.command;
+
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
+import org.skep.protocol.Names;
+import org.skep.protocol.Volume;
+import org.skep.shell.commands.completion.NodeNames;
+import org.skep.shell.commands.completion.VolumeNames;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code volume move}: moves a volume's data, and the tasks that use it, to another node. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("volume move")
+@Needs(Permission.MANAGE_VOLUMES)
+@Command(
+        name = "move",
+        description = {
+            "Move a volume to another node",
+            "Copies the data while its task runs, stops the task, copies the changes, and starts the task on that node."
+        })
+public final class VolumeMoveCommand implements ShellCommand {
+    @Parameters(paramLabel = "VOLUME", description = "Volume name", completionCandidates = VolumeNames.class)
+    private String reference;
+
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "NODE",
+            completionCandidates = NodeNames.class,
+            description = "Node host name or ID")
+    private String node;
+
+    @Option(
+            names = {"-d", "--detach"},
+            description = "Exit immediately instead of waiting for the move to finish")
+    private boolean detach;
+
+    private final Control control;
+
+    @Activate
+    public VolumeMoveCommand(@Reference Control control) {
+        this.control = control;
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        List<Volume> group = control.volumes().move(reference, node);
+        List<String> names = group.stream().map(Names::of).toList();
+        if (!detach) {
+            new VolumeMoveProgress(control, session).await(group, node);
+        }
+        return Outcome.text(String.join("\n", names));
+    }
+}

@@ -1,0 +1,77 @@
+package org.skep.volumes.command;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.command.Column;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.ListOptions;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
+import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Times;
+import org.skep.protocol.value.HumanDurations;
+import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.shell.commands.completion.VolumeNames;
+import org.skep.shell.commands.listing.TableText;
+import org.skep.volumes.VolumeBackups;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code volume snapshots}: lists the snapshots in a volume's repository. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("volume snapshots")
+@Needs(Permission.READ)
+@Command(name = "snapshots", description = "List the backups of a volume")
+public final class VolumeSnapshots implements ShellCommand {
+
+    @Parameters(paramLabel = "VOLUME", description = "Volume name", completionCandidates = VolumeNames.class)
+    private String reference;
+
+    @Mixin
+    private RepositoryOptions repository = new RepositoryOptions();
+
+    @Mixin
+    private ListOptions options = new ListOptions();
+
+    private final Control control;
+    private final VolumeBackups backups;
+
+    @Activate
+    public VolumeSnapshots(@Reference Control control, @Reference VolumeBackups backups) {
+        this.control = control;
+        this.backups = backups;
+    }
+
+    @Override
+    public Outcome run(Session session) {
+
+        List<VolumeSnapshot> snapshots = backups.snapshots(reference, repository.selection(control));
+        Instant now = Instant.now();
+        List<Column<VolumeSnapshot>> columns = List.of(
+                Column.of(
+                        "ID",
+                        "ID",
+                        snapshot -> options.noTrunc() ? snapshot.getId() : DeletionRules.shortId(snapshot.getId())),
+                Column.of("TIME", "Time", snapshot -> TableText.timestamp(Times.instant(snapshot.getTime()))),
+                Column.of("CREATED", "CreatedSince", snapshot -> HumanDurations.ago(snapshot.getTime(), now)),
+                Column.of("SERIES", "Series", DeletionRules::series));
+        return Outcome.table(columns, snapshots, options);
+    }
+
+    /** Describes a snapshot for a prompt. */
+    static String describe(VolumeSnapshot snapshot) {
+        return DeletionRules.shortId(snapshot.getId()) + " ("
+                + HumanDurations.ago(snapshot.getTime(), Instant.now()).toLowerCase(Locale.ROOT) + ", series "
+                + DeletionRules.series(snapshot) + ")";
+    }
+}

@@ -1,0 +1,2 @@
+/** The commands for moves, backups and backup targets. */
+package org.skep.volumes.command;

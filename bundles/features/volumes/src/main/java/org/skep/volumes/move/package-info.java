@@ -1,0 +1,2 @@
+/** Moves volumes between nodes, on the leader. */
+package org.skep.volumes.move;

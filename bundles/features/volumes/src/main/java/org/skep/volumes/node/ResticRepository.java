@@ -1,0 +1,315 @@
+package org.skep.volumes.node;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.skep.api.SkepException;
+import org.skep.api.file.IoReasons;
+import org.skep.protocol.Times;
+import org.skep.protocol.volume.SnapshotRetention;
+import org.skep.protocol.volume.StoredBackupTarget;
+import org.skep.protocol.volume.VolumeBackupStepResult;
+import org.skep.protocol.volume.VolumeSnapshot;
+
+/** The restic repository of one volume. Works with restic 0.14 and later. */
+final class ResticRepository {
+    /** The host name of all snapshots, so that a series continues if the volume moves. */
+    private static final String HOST = "skep";
+
+    private static final String SERIES_TAG = "series-";
+    private static final Pattern SERIES_IN_TAGS = Pattern.compile("(?:^|,)" + SERIES_TAG + "([0-9a-z]+)");
+
+    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The leader limits the time of long commands, and cancels the request. */
+    private static final Duration NO_TIMEOUT = Duration.ofDays(365);
+
+    private static final int STATUS_INCOMPLETE = 3;
+    private static final Path ROOT = Path.of("/");
+
+    private final String program;
+    private final Path cache;
+    private final StoredBackupTarget target;
+    private final String location;
+
+    private record Result(int status, ResticOutput output) {}
+
+    ResticRepository(String program, Path cache, StoredBackupTarget target, String volume) {
+        this.program = program;
+        this.cache = cache;
+        this.target = target;
+        String base = target.getTarget().getRepository();
+        this.location = base.endsWith("/") || base.endsWith(":") ? base + volume : base + "/" + volume;
+    }
+
+    /** Returns the snapshots, oldest first; empty if the repository does not exist. */
+    Optional<List<VolumeSnapshot>> snapshots() throws InterruptedException {
+        String base = target.getTarget().getRepository();
+        if (base.startsWith("/") && !Files.isDirectory(Path.of(base))) {
+            // restic would create the directory, for example in place of a file system that is not mounted.
+            throw SkepException.state(
+                    "BACKUP_TARGET_UNREACHABLE",
+                    "the directory " + base + " of backup target " + name() + " does not exist",
+                    "create or mount the directory on that node");
+        }
+        Result result = run(ROOT, OPEN_TIMEOUT, List.of("snapshots", "--json", "--no-lock", "--host", HOST));
+        ResticOutput output = result.output();
+        if (result.status() == 0) {
+            return Optional.of(output.result().stream()
+                    .map(fields -> VolumeSnapshot.newBuilder()
+                            .setId(fields.get("id"))
+                            .setSeries(series(fields.getOrDefault("tags", "")))
+                            .setTime(Times.timestamp(
+                                    OffsetDateTime.parse(fields.get("time")).toInstant()))
+                            .build())
+                    .sorted(Comparator.comparing((VolumeSnapshot snapshot) -> Times.instant(snapshot.getTime())))
+                    .toList());
+        }
+        // restic 0.14 has the same exit status for all of these cases.
+        if (output.contains("wrong password")) {
+            throw SkepException.state(
+                    "BACKUP_WRONG_PASSWORD",
+                    "the password of backup target " + name() + " does not open the repository " + location,
+                    "create the target again with the repository's password");
+        }
+        if (output.contains("unable to open config file")
+                && (output.contains("does not exist") || output.contains("config: no such file or directory"))) {
+            return Optional.empty();
+        }
+        throw unreachable(output.reason());
+    }
+
+    private static String series(String tags) {
+        Matcher tag = SERIES_IN_TAGS.matcher(tags);
+        return tag.find() ? tag.group(1) : "";
+    }
+
+    /** Creates the repository if necessary, removes stale locks, and checks that a backup can lock the repository. */
+    void prepare() throws InterruptedException {
+        if (snapshots().isEmpty()) {
+            open("init");
+        } else {
+            open("unlock");
+            open("cat", "config");
+        }
+    }
+
+    private void open(String... arguments) throws InterruptedException {
+        Result result = run(ROOT, OPEN_TIMEOUT, List.of(arguments));
+        if (result.status() != 0) {
+            throw isLocked(result)
+                    ? locked(result)
+                    : unreachable(result.output().reason());
+        }
+    }
+
+    private static boolean isLocked(Result result) {
+        return result.output().contains("repository is already locked");
+    }
+
+    /** The lock is not removed, because its holder may still be deleting data, for example behind a network partition. */
+    private SkepException locked(Result result) {
+        return SkepException.state(
+                "BACKUP_REPOSITORY_LOCKED",
+                "the repository " + location + " is " + result.output().lockHolder(),
+                "try again when that restic process has finished; if its host was lost, the lock expires 30 minutes after the loss");
+    }
+
+    /** Saves the directory itself instead of its entries, so that its owner and mode are saved too. */
+    VolumeBackupStepResult save(Path directory, String series) throws InterruptedException {
+        // The JSON output of restic 0.14 leaves out why a file could not be read.
+        Result result = run(
+                directory.getParent(),
+                NO_TIMEOUT,
+                List.of(
+                        "backup",
+                        "--host",
+                        HOST,
+                        "--tag",
+                        SERIES_TAG + series,
+                        "--",
+                        directory.getFileName().toString()));
+        ResticOutput output = result.output();
+        Optional<String> id = output.savedSnapshot();
+        if (id.isEmpty() || (result.status() != 0 && result.status() != STATUS_INCOMPLETE)) {
+            throw failed("backup", result);
+        }
+        if (result.status() == STATUS_INCOMPLETE && !output.onlyFilesVanished()) {
+            // A restore must not select this snapshot as the newest.
+            boolean removed = run(ROOT, NO_TIMEOUT, List.of("forget", id.get())).status() == 0;
+            throw SkepException.state(
+                    "BACKUP_INCOMPLETE",
+                    "restic could not read a file: " + output.fileError(),
+                    removed ? "" : "do not restore the incomplete snapshot " + id.get());
+        }
+        return VolumeBackupStepResult.newBuilder()
+                .setSnapshotId(id.get())
+                .setSeries(series)
+                .setSizeBytes(output.processedBytes())
+                .build();
+    }
+
+    /** Applies the retention to one series. Other series may be the only backups of data that was lost. */
+    void forget(SnapshotRetention keep, String series) throws InterruptedException {
+        // By default restic also groups by path, which differs between nodes.
+        List<String> arguments = new ArrayList<>(
+                List.of("forget", "--prune", "--host", HOST, "--tag", SERIES_TAG + series, "--group-by", "host"));
+        new TreeMap<>(Map.of(
+                        "last", keep.getLast(),
+                        "hourly", keep.getHourly(),
+                        "daily", keep.getDaily(),
+                        "weekly", keep.getWeekly(),
+                        "monthly", keep.getMonthly(),
+                        "yearly", keep.getYearly()))
+                .forEach((unit, count) -> {
+                    if (count > 0) {
+                        arguments.add("--keep-" + unit + "=" + count);
+                    }
+                });
+        require(arguments);
+    }
+
+    void delete(List<String> ids) throws InterruptedException {
+        open("unlock");
+        require(Stream.concat(Stream.of("forget", "--prune", "--"), ids.stream())
+                .toList());
+    }
+
+    long restoredSize(String id) throws InterruptedException {
+        return Long.parseLong(require(List.of("stats", "--json", "--no-lock", "--mode", "restore-size", id))
+                .field("total_size")
+                .orElse("0"));
+    }
+
+    /** Takes no lock, so that neither the lock of a lost host nor read-only credentials prevent a restore. */
+    void restore(String id, Path destination) throws InterruptedException {
+        List<String> arguments =
+                new ArrayList<>(List.of("restore", "--no-lock", "--verify", "--target", destination.toString(), id));
+        // restic 0.17.1 and later remove the attributes that a snapshot lacks, which SELinux forbids for its labels.
+        if (require(List.of("restore", "--help")).contains("--exclude-xattr")) {
+            arguments.add("--exclude-xattr=security.selinux");
+        }
+        require(arguments);
+    }
+
+    private ResticOutput require(List<String> arguments) throws InterruptedException {
+        Result result = run(ROOT, NO_TIMEOUT, arguments);
+        if (result.status() != 0) {
+            throw failed(arguments.get(0), result);
+        }
+        return result.output();
+    }
+
+    private Result run(Path workingDirectory, Duration timeout, List<String> arguments) throws InterruptedException {
+        Process process = start(workingDirectory, arguments);
+        ResticOutput output = new ResticOutput();
+        Thread reader = new Thread(() -> readOutput(process.getInputStream(), output), "skep-restic-output");
+        reader.setDaemon(true);
+        try {
+            reader.start();
+            sendPassword(process, output);
+            if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS)) {
+                throw unreachable(("no response in " + timeout.toSeconds() + " s. " + output.reason()).strip());
+            }
+            reader.join(OUTPUT_TIMEOUT.toMillis());
+            return new Result(process.exitValue(), output);
+        } finally {
+            if (process.isAlive()) {
+                List<ProcessHandle> children = process.descendants().toList();
+                process.destroyForcibly();
+                children.forEach(ProcessHandle::destroyForcibly);
+                // The caller may delete files that restic writes.
+                process.onExit().join();
+            }
+        }
+    }
+
+    /** No credential is an argument, because every user of the host can read arguments. */
+    private Process start(Path workingDirectory, List<String> arguments) {
+        List<String> command = new ArrayList<>(
+                List.of(program, "--password-file=/dev/stdin", "--cache-dir=" + cache, "--cleanup-cache"));
+        target.getTarget().getOptionsMap().forEach((key, value) -> command.add("--option=" + csv(key + "=" + value)));
+        command.addAll(arguments);
+        ProcessBuilder builder =
+                new ProcessBuilder(command).directory(workingDirectory.toFile()).redirectErrorStream(true);
+        Map<String, String> environment = builder.environment();
+        environment.keySet().removeIf(name -> name.startsWith("RESTIC_"));
+        environment.putAll(target.getVariablesMap());
+        environment.put("RESTIC_REPOSITORY", location);
+        // If skepd is killed, the next progress message ends restic with SIGPIPE.
+        environment.put("RESTIC_PROGRESS_FPS", "2");
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            throw SkepException.resource(
+                    "RESTIC_MISSING",
+                    "cannot run restic: " + IoReasons.of(e),
+                    "install restic on that node, for example with \"apt-get install restic\"",
+                    e);
+        }
+    }
+
+    /** Uses standard input, because the JVM encodes environment variables in the charset of its locale. */
+    private void sendPassword(Process process, ResticOutput output) {
+        try (OutputStream input = process.getOutputStream()) {
+            input.write(target.getPassword().getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            output.add("restic ended before it read the password");
+        }
+    }
+
+    /** restic parses the value of --option as CSV. */
+    private static String csv(String value) {
+        return "\"" + value.replace("\"", "\"\"") + "\"";
+    }
+
+    private static void readOutput(InputStream stream, ResticOutput output) {
+        try (BufferedReader lines = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                output.add(line);
+            }
+        } catch (IOException e) {
+            output.add("cannot read the output: " + IoReasons.of(e));
+        }
+    }
+
+    private SkepException unreachable(String reason) {
+        return SkepException.state(
+                "BACKUP_TARGET_UNREACHABLE",
+                "cannot open the repository " + location + " of backup target " + name() + ": " + reason,
+                "check the target's address and credentials from that node");
+    }
+
+    private SkepException failed(String command, Result result) {
+        if (isLocked(result)) {
+            return locked(result);
+        }
+        return SkepException.state(
+                "BACKUP_FAILED",
+                "restic " + command + " failed with status " + result.status() + " on " + location + ": "
+                        + result.output().reason(),
+                "");
+    }
+
+    private String name() {
+        return target.getTarget().getName();
+    }
+}

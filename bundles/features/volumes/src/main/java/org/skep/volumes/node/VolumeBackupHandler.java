@@ -1,0 +1,163 @@
+package org.skep.volumes.node;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.skep.agent.volume.MarkerFile;
+import org.skep.agent.volume.NodeVolumes;
+import org.skep.agent.volume.RestoreJournal;
+import org.skep.agent.volume.RestoreStaging;
+import org.skep.agent.volume.VolumeDirectories;
+import org.skep.api.SkepException;
+import org.skep.api.file.IoReasons;
+import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Volume;
+import org.skep.protocol.volume.BackupProblem;
+import org.skep.protocol.volume.VolumeBackupStep;
+import org.skep.protocol.volume.VolumeBackupStepResult;
+import org.skep.protocol.volume.VolumeMarker;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Performs the steps of backups and restores that the leader requests. An interrupt ends restic. */
+final class VolumeBackupHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(VolumeBackupHandler.class);
+
+    private final String program;
+    private final Path cache;
+    private final RestoreJournal journal;
+
+    /** A cancelled step may still be deleting its files when the next step of the volume arrives. */
+    private final Map<String, ReentrantLock> locksByVolume = new ConcurrentHashMap<>();
+
+    VolumeBackupHandler(Path stateDir) {
+        this("restic", stateDir);
+    }
+
+    VolumeBackupHandler(String program, Path stateDir) {
+        this.program = program;
+        this.cache = stateDir.resolve("restic-cache").toAbsolutePath();
+        this.journal = new RestoreJournal(stateDir);
+    }
+
+    VolumeBackupStepResult handle(VolumeDirectories directories, VolumeBackupStep step) throws InterruptedException {
+        try {
+            return step.getAction() == VolumeBackupStep.Action.LIST
+                    ? perform(directories, step)
+                    : performExclusively(directories, step);
+        } catch (SkepException e) {
+            return problem(e.code(), e.getMessage(), e.hint());
+        } catch (IOException e) {
+            return fileProblem(step, e);
+        } catch (UncheckedIOException e) {
+            return fileProblem(step, e.getCause());
+        } catch (RuntimeException e) {
+            LOG.warn("step {} of a backup or restore of volume {} failed", step.getAction(), step.getVolume(), e);
+            return problem("BACKUP_FAILED", "internal error", "see the skepd log on that node");
+        }
+    }
+
+    private VolumeBackupStepResult performExclusively(VolumeDirectories directories, VolumeBackupStep step)
+            throws IOException, InterruptedException {
+        ReentrantLock lock = locksByVolume.computeIfAbsent(step.getVolume(), volume -> new ReentrantLock());
+        lock.lockInterruptibly();
+        try {
+            return perform(directories, step);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private VolumeBackupStepResult perform(VolumeDirectories directories, VolumeBackupStep step)
+            throws IOException, InterruptedException {
+        ResticRepository repository = new ResticRepository(program, cache, step.getTarget(), step.getSourceVolume());
+        String volume = step.getVolume();
+        VolumeBackupStepResult.Builder result = VolumeBackupStepResult.newBuilder();
+        switch (step.getAction()) {
+            case LIST -> result.addAllSnapshots(repository.snapshots().orElse(List.of()));
+            case PREPARE -> {
+                directories.existing(volume);
+                repository.prepare();
+            }
+            case SAVE -> {
+                Path directory = directories.existing(volume);
+                result.mergeFrom(repository.save(directory, new MarkerFile(directory).seriesForBackup()));
+            }
+            case FORGET ->
+                repository.forget(
+                        step.getKeep(),
+                        new MarkerFile(directories.existing(volume)).read().getSeries());
+            case DELETE -> repository.delete(step.getSnapshotIdsList());
+            case DOWNLOAD -> result.mergeFrom(download(directories, repository, volume, step.getSnapshot()));
+            case INSTALL -> install(directories, volume, step.getSeries());
+            case CLEAN_UP -> new RestoreStaging(directories.existing(volume)).cleanUp();
+            case UNRECOGNIZED ->
+                throw SkepException.state("OLDER_NODE", "this version lacks the requested step", "upgrade the node");
+        }
+        return result.build();
+    }
+
+    private VolumeBackupStepResult download(
+            VolumeDirectories directories, ResticRepository repository, String volume, String snapshot)
+            throws IOException, InterruptedException {
+        // Only a leader of the previous release leaves the choice to the node.
+        String id = DeletionRules.selectSnapshot(
+                        Volume.getDefaultInstance(), repository.snapshots().orElse(List.of()), snapshot)
+                .getId();
+        long size = repository.restoredSize(id);
+        RestoreStaging staging = new RestoreStaging(directories.createIfMissing(volume));
+        try {
+            staging.create(size);
+            repository.restore(id, staging.download());
+            staging.complete();
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            staging.deleteDownload();
+            throw e;
+        }
+        return VolumeBackupStepResult.newBuilder()
+                .setSnapshotId(id)
+                .setSizeBytes(size)
+                .build();
+    }
+
+    private void install(VolumeDirectories directories, String volume, String series) throws InterruptedException {
+        RestoreStaging staging = new RestoreStaging(directories.existing(volume));
+        directories.whileUnused(volume, () -> {
+            try {
+                MarkerFile marker = new MarkerFile(staging.data());
+                marker.clear();
+                journal.begin(volume, staging.data());
+                staging.install();
+                journal.end(volume);
+                marker.write(VolumeMarker.newBuilder()
+                        .setSeries(series)
+                        .setSavedContent(!series.isEmpty() && NodeVolumes.hasContent(staging.data()))
+                        .build());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    private static VolumeBackupStepResult fileProblem(VolumeBackupStep step, IOException cause) {
+        boolean backup =
+                step.getAction() == VolumeBackupStep.Action.SAVE || step.getAction() == VolumeBackupStep.Action.FORGET;
+        return problem(
+                backup ? "BACKUP_FAILED" : "RESTORE_FAILED",
+                "cannot change the files of volume " + step.getVolume() + ": " + IoReasons.of(cause),
+                "");
+    }
+
+    private static VolumeBackupStepResult problem(String code, String message, String hint) {
+        return VolumeBackupStepResult.newBuilder()
+                .setProblem(BackupProblem.newBuilder()
+                        .setCode(code)
+                        .setMessage(message)
+                        .setHint(hint))
+                .build();
+    }
+}

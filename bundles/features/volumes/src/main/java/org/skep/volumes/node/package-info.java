@@ -1,0 +1,2 @@
+/** Runs rsync and restic on each node. */
+package org.skep.volumes.node;

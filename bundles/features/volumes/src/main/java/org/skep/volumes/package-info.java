@@ -1,0 +1,2 @@
+/** The client for backup targets, backups and restores. */
+package org.skep.volumes;

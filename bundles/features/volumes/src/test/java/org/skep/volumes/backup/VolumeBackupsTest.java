@@ -1,0 +1,525 @@
+package org.skep.volumes.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.skep.control.server.ManagerFixture.assertRefused;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.osgi.service.component.ComponentConstants;
+import org.skep.api.SkepException;
+import org.skep.control.server.ManagerFixture;
+import org.skep.control.server.volume.BackupTargets;
+import org.skep.protocol.Annotations;
+import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Ids;
+import org.skep.protocol.Mount;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Secret;
+import org.skep.protocol.SecretSpec;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.reach.ExecOutput;
+import org.skep.protocol.reach.FromNode;
+import org.skep.protocol.reach.ReachRequest;
+import org.skep.protocol.reach.ToNode;
+import org.skep.protocol.session.Inbox;
+import org.skep.protocol.session.MessageSink;
+import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.protocol.volume.BackupTarget;
+import org.skep.protocol.volume.CreateBackupTargetRequest;
+import org.skep.protocol.volume.SnapshotRetention;
+import org.skep.protocol.volume.SnapshotSelection;
+import org.skep.protocol.volume.StoredBackupTarget;
+import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.protocol.volume.VolumeBackupRequest;
+import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.protocol.volume.VolumeBackupRun.State;
+import org.skep.protocol.volume.VolumeBackupStep.Action;
+import org.skep.protocol.volume.VolumeBackupStepResult;
+import org.skep.protocol.volume.VolumeData;
+import org.skep.protocol.volume.VolumeLocation;
+import org.skep.protocol.volume.VolumeReport;
+import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.store.View;
+import org.skep.store.testing.ManualLoops;
+import org.skep.store.volume.VolumeLease;
+
+/** Tests the leader's side of backups and restores, with nodes that the test controls. */
+class VolumeBackupsTest {
+    private static final VolumeBackupPolicy LIVE =
+            VolumeBackupPolicy.newBuilder().setTarget("offsite").build();
+    private static final VolumeBackupPolicy STOP =
+            LIVE.toBuilder().setMode(VolumeBackupPolicy.Mode.STOP).build();
+
+    private final ManagerFixture manager = ManagerFixture.leading();
+    private final ManualLoops loops = new ManualLoops();
+    private final BackupTargetOperations targets = new BackupTargetOperations(manager.access);
+    private final VolumeBackupOperations backups =
+            new VolumeBackupOperations(manager.access, manager.taskAccess, loops.clock());
+    private final ScriptedNodes nodes = new ScriptedNodes();
+    private BackupReconciler leader;
+
+    /** Responds immediately, except to the step that hangs. */
+    private final class ScriptedNodes implements NodeRequestBroker {
+        final List<String> steps = new CopyOnWriteArrayList<>();
+        final CompletableFuture<Void> hanging = new CompletableFuture<>();
+        volatile VolumeData found = VolumeData.getDefaultInstance();
+        volatile Action failingStep = Action.UNRECOGNIZED;
+        volatile Action hangingStep = Action.UNRECOGNIZED;
+
+        @Override
+        public MessageSink<ToNode> ask(String nodeId, ReachRequest request, MessageSink<FromNode> responses) {
+            if (request.hasVolumeQuery()) {
+                responses.take(FromNode.newBuilder()
+                        .setVolumeReport(VolumeReport.newBuilder().putVolumes("data", found))
+                        .build());
+                return new Inbox<>();
+            }
+            if (request.hasExec()) {
+                steps.add("EXEC");
+                responses.take(FromNode.newBuilder()
+                        .setExec(ExecOutput.newBuilder().setErr(ByteString.copyFromUtf8("no database\n")))
+                        .build());
+                responses.take(FromNode.newBuilder()
+                        .setExec(ExecOutput.newBuilder().setExitCode(2))
+                        .build());
+                return new Inbox<>();
+            }
+            Action action = request.getVolumeBackup().getAction();
+            steps.add(action + (volume().getLock().getStopsTasks() ? " stopped" : ""));
+            VolumeBackupStepResult.Builder result = VolumeBackupStepResult.newBuilder()
+                    .setSnapshotId("abc")
+                    .addSnapshots(VolumeSnapshot.newBuilder().setId("abc"));
+            if (action == failingStep) {
+                result.getProblemBuilder().setCode("BACKUP_FAILED").setMessage("disk full");
+            }
+            if (action == hangingStep) {
+                hanging.complete(null);
+            } else {
+                responses.take(FromNode.newBuilder().setVolumeBackup(result).build());
+            }
+            return new Inbox<>();
+        }
+    }
+
+    @BeforeEach
+    void createSwarm() {
+        Node alpha = givenNode("n1", "alpha");
+        givenNode("n2", "beta");
+        givenSecret("key", "hunter2\n");
+        givenSecret("s3", "# S3\nAWS_SECRET_ACCESS_KEY=a=b\n");
+        targets.create(target("offsite", "/backups").setEnvSecret("s3").build());
+        Volume volume = Volume.newBuilder()
+                .setId("v1")
+                .setSpec(VolumeSpec.newBuilder()
+                        .setAnnotations(Annotations.newBuilder().setName("data")))
+                .build();
+        manager.store.write(tx -> tx.create(VolumeLocations.with(volume, alpha, VolumeLocation.State.CURRENT)));
+        startLeader();
+    }
+
+    @AfterEach
+    void stopLeader() throws InterruptedException {
+        leader.close(ComponentConstants.DEACTIVATION_REASON_REFERENCE);
+    }
+
+    @Test
+    void targetKeepsCredentialsOutOfResponses() {
+        assertThat(targets.list().toString()).contains("AWS_SECRET_ACCESS_KEY").doesNotContain("hunter2", "a=b");
+        StoredBackupTarget stored = new BackupTargets(manager.store.view()).get("offsite");
+        assertThat(stored.getPassword()).isEqualTo("hunter2");
+        assertThat(stored.getVariablesMap()).isEqualTo(Map.of("AWS_SECRET_ACCESS_KEY", "a=b"));
+        assertRefused(
+                "NOT_FOUND",
+                "no such secret",
+                () -> targets.create(target("other", "/b")
+                        .setPasswordSecret(BackupTargets.secretName("offsite"))
+                        .build()));
+    }
+
+    @Test
+    void refusesInvalidTargets() {
+        assertRefused(
+                "NAME_CONFLICT",
+                "offsite",
+                () -> targets.create(target("offsite", "/b").build()));
+        assertRefused(
+                "INVALID_ARGUMENT",
+                "invalid repository",
+                () -> targets.create(target("t", "b").build()));
+        assertRefused(
+                "INVALID_ARGUMENT",
+                "must not contain credentials",
+                () -> targets.create(target("t", "s3:http://a:b@127.0.0.1/c").build()));
+        assertRefused(
+                "INVALID_ARGUMENT",
+                "line 1 of secret key is not NAME=VALUE",
+                () -> targets.create(target("t", "/b").setEnvSecret("key").build()));
+        setPolicy(LIVE);
+        assertRefused("IN_USE", "data", () -> targets.remove("offsite", false));
+        targets.remove("offsite", true);
+        assertRefused("NOT_FOUND", "no such backup target", () -> backups.backUp("data", LIVE));
+    }
+
+    @Test
+    void refusesInvalidRequests() {
+        assertRefused(
+                "INVALID_ARGUMENT",
+                "has no backup target",
+                () -> backups.backUp("data", VolumeBackupPolicy.getDefaultInstance()));
+        assertRefused(
+                "INVALID_ARGUMENT",
+                "never due",
+                () -> setPolicy(LIVE.toBuilder().setSchedule("0 0 30 2 *").build()));
+        assertRefused(
+                "NOT_FOUND",
+                "no such node",
+                () -> backups.restore("data", selection("n9").build()));
+        assertRefused(
+                "INVALID_ARGUMENT",
+                "invalid snapshot ID",
+                () -> backups.restore(
+                        "data", selection("n1").setSnapshot("--help").build()));
+        assertThatThrownBy(() -> backups.restore(
+                        "data", selection("n1").setSourceVolume("../other").build()))
+                .isInstanceOf(SkepException.class);
+        assertThat(volume().getBackup().getRunsList()).isEmpty();
+    }
+
+    @Test
+    void stopsTasksOnlyWhileSaving() throws InterruptedException {
+        backups.backUp(
+                "data",
+                STOP.toBuilder()
+                        .setKeep(SnapshotRetention.newBuilder().setLast(1))
+                        .build());
+
+        assertThat(awaitResult().getState()).isEqualTo(State.SUCCEEDED);
+        assertThat(nodes.steps).containsExactly("PREPARE", "SAVE stopped", "FORGET");
+        assertThat(volume().getBackup().getLastBackup().getSnapshotId()).isEqualTo("abc");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PREPARE, PREPARE", "SAVE, PREPARE+SAVE stopped"})
+    void failedBackupReleasesTasks(Action failing, String steps) throws InterruptedException {
+        nodes.failingStep = failing;
+        backups.backUp("data", STOP);
+
+        assertThat(awaitResult().getProblem().getMessage()).isEqualTo("node alpha: disk full");
+        assertThat(String.join("+", nodes.steps)).isEqualTo(steps);
+        assertThat(volume().getBackup().hasLastBackup()).isFalse();
+    }
+
+    @Test
+    void failedBeforeCommandPreventsSnapshot() throws InterruptedException {
+        Task.Builder task =
+                ManagerFixture.task("t1", "s1", "db", 1, TaskState.RUNNING).setNodeId("n1");
+        task.getSpecBuilder()
+                .getContainerBuilder()
+                .addMounts(Mount.newBuilder().setType(Mount.Type.VOLUME).setSource("data"));
+        manager.givenTask(task);
+        backups.backUp("data", LIVE.toBuilder().addBefore("dump").build());
+
+        assertThat(awaitResult().getProblem().getMessage())
+                .isEqualTo("the before command failed in task db.1: exit status 2: no database");
+        assertThat(nodes.steps).containsExactly("PREPARE", "EXEC");
+    }
+
+    @Test
+    void runningBackupExcludesOtherOperationsUntilCancelled() throws Exception {
+        startHangingBackup();
+
+        assertRefused("VOLUME_BUSY", "a backup is in progress", () -> backups.backUp("data", LIVE));
+        assertRefused("VOLUME_BUSY", "a backup is in progress", () -> VolumeLease.requireIdle(volume()));
+        backups.cancel("data");
+
+        assertThat(awaitResult().getProblem().getCode()).isEqualTo("CANCELLED");
+    }
+
+    @Test
+    void hungBackupTimesOut() throws Exception {
+        startHangingBackup();
+
+        loops.advance(Duration.ofMinutes(61));
+
+        assertThat(awaitResult().getProblem().getCode()).isEqualTo("BACKUP_TIMEOUT");
+    }
+
+    @Test
+    void newLeaderReleasesTasksOfInterruptedBackup() throws Exception {
+        startHangingBackup();
+
+        leader.close(ComponentConstants.DEACTIVATION_REASON_REFERENCE);
+        startLeader();
+
+        assertThat(awaitResult().getProblem().getCode()).isEqualTo("BACKUP_INTERRUPTED");
+    }
+
+    @Test
+    void stoppedBundleReleasesTasksAndRepeatsTheBackupLater() throws Exception {
+        startHangingBackup();
+
+        leader.close(ComponentConstants.DEACTIVATION_REASON_BUNDLE_STOPPED);
+
+        assertThat(volume().hasLock()).isFalse();
+        nodes.hangingStep = Action.UNRECOGNIZED;
+        startLeader();
+        assertThat(awaitResult().getState()).isEqualTo(VolumeBackupRun.State.SUCCEEDED);
+    }
+
+    @Test
+    void stoppedBundleFailsRestore() throws Exception {
+        nodes.hangingStep = Action.INSTALL;
+        backups.restore("data", selection("n1").build());
+        loops.settle();
+        nodes.hanging.get(1, TimeUnit.MINUTES);
+
+        leader.close(ComponentConstants.DEACTIVATION_REASON_BUNDLE_STOPPED);
+
+        assertThat(volume().hasLock()).isFalse();
+        assertThat(volume().getBackup().getRuns(0).getProblem().getHint()).isEqualTo(BackupRunner.REPEAT_RESTORE);
+        startLeader();
+        assertThat(nodes.steps).filteredOn(step -> step.startsWith("INSTALL")).hasSize(1);
+    }
+
+    @Test
+    void eachDueTimeStartsOneBackupAcrossLeaderAndClockChanges() throws InterruptedException {
+        setPolicy(LIVE.toBuilder().setSchedule("@hourly").build());
+        loops.settle();
+        assertThat(volume().getBackup().getRunsList()).isEmpty();
+
+        for (int hour = 1; hour <= 20; hour++) {
+            if (hour % 2 == 0) {
+                leader.close(ComponentConstants.DEACTIVATION_REASON_REFERENCE);
+                loops.stall(Duration.ofHours(1));
+                startLeader();
+            } else {
+                loops.advance(Duration.ofHours(1));
+            }
+            assertThat(awaitResult().getScheduled()).isTrue();
+            assertThat(nodes.steps).filteredOn("SAVE"::equals).hasSize(hour);
+        }
+        VolumeBackupRun last = awaitResult();
+        loops.setBack(Duration.ofHours(2));
+        loops.advance(Duration.ofHours(2));
+
+        assertThat(awaitResult()).isEqualTo(last);
+    }
+
+    @Test
+    void restoreAfterLostNodeMakesOtherNodeCurrent() throws InterruptedException {
+        setDataNodeState(NodeStatus.State.DOWN);
+        assertRefused(
+                "NODE_UNREACHABLE",
+                "alpha, which is down",
+                () -> backups.restore("data", selection("").build()));
+
+        backups.restore("data", selection("n2").build());
+
+        assertThat(awaitResult().getState()).isEqualTo(State.SUCCEEDED);
+        assertThat(nodes.steps).containsExactly("LIST", "DOWNLOAD", "INSTALL stopped", "CLEAN_UP");
+        assertThat(VolumeLocations.current(volume()))
+                .extracting(VolumeLocation::getNodeId)
+                .containsExactly("n2");
+    }
+
+    @Test
+    void failedRestoreKeepsLocation() throws InterruptedException {
+        nodes.failingStep = Action.INSTALL;
+
+        backups.restore("data", selection("n2").build());
+
+        assertThat(awaitResult().getState()).isEqualTo(State.FAILED);
+        assertThat(nodes.steps).containsExactly("LIST", "DOWNLOAD", "INSTALL stopped", "CLEAN_UP");
+        assertThat(VolumeLocations.current(volume()))
+                .extracting(VolumeLocation::getNodeId)
+                .containsExactly("n1");
+    }
+
+    @Test
+    void backupWaitsForNodeThatHasNotReconnected() throws InterruptedException {
+        setDataNodeState(NodeStatus.State.UNKNOWN);
+        backups.backUp("data", LIVE);
+        loops.settle();
+        assertThat(volume().getBackup().getRuns(0).getState()).isEqualTo(State.QUEUED);
+
+        setDataNodeState(NodeStatus.State.READY);
+
+        assertThat(awaitResult().getState()).isEqualTo(State.SUCCEEDED);
+    }
+
+    @Test
+    void backupWithoutTaskForItsBeforeCommandFails() throws InterruptedException {
+        backups.backUp("data", LIVE.toBuilder().addBefore("dump").build());
+
+        assertThat(awaitResult().getProblem().getMessage()).contains("the before command cannot run");
+        assertThat(nodes.steps).containsExactly("PREPARE");
+    }
+
+    @Test
+    void manualBackupKeepsTheStoredRetention() {
+        setPolicy(LIVE.toBuilder()
+                .setKeep(SnapshotRetention.newBuilder().setMonthly(12))
+                .build());
+
+        VolumeBackupRun run = backups.backUp(
+                "data",
+                LIVE.toBuilder()
+                        .setKeep(SnapshotRetention.newBuilder().setLast(3))
+                        .build());
+
+        assertThat(run.getBackup().getKeep())
+                .isEqualTo(
+                        SnapshotRetention.newBuilder().setLast(3).setMonthly(12).build());
+    }
+
+    @Test
+    void nodeWithoutSeriesExpiresNothing() throws InterruptedException {
+        Node.Builder node = manager.store.view().nodes().get("n1").orElseThrow().toBuilder();
+        node.getDescriptionBuilder().setFeatureLevel(2);
+        manager.store.write(tx -> tx.update(node.build()));
+
+        backups.backUp(
+                "data",
+                LIVE.toBuilder()
+                        .setKeep(SnapshotRetention.newBuilder().setLast(1))
+                        .build());
+
+        assertThat(awaitResult().getWarningsList()).singleElement().asString().contains("upgrade Skep on node alpha");
+        assertThat(nodes.steps).containsExactly("PREPARE", "SAVE");
+    }
+
+    @Test
+    void restoreReplacesOtherDataOnlyIfTheRequestNamesIt() throws InterruptedException {
+        nodes.found = VolumeData.newBuilder()
+                .setExists(true)
+                .setHasContent(true)
+                .setExternal(true)
+                .build();
+
+        backups.restore("data", selection("n2").build());
+        assertThat(awaitResult().getProblem().getMessage()).isEqualTo("node beta has other data of volume data");
+        assertThat(nodes.steps).isEmpty();
+
+        backups.restore("data", selection("n2").setOverwrite(true).build());
+        assertThat(awaitResult().getState()).isEqualTo(State.SUCCEEDED);
+        assertThat(VolumeLocations.current(volume()).get(0).getData().getExternal())
+                .isTrue();
+    }
+
+    @Test
+    void restoreBesideOtherContainerStopsNoTask() throws InterruptedException {
+        nodes.found = VolumeData.newBuilder().addOtherContainers("psql").build();
+
+        backups.restore("data", selection("n1").build());
+
+        assertThat(awaitResult().getProblem().getMessage()).contains("in use by container psql");
+        assertThat(nodes.steps).isEmpty();
+    }
+
+    @Test
+    void limitsConcurrentListings() {
+        // Each listing starts the next before it returns.
+        manager.taskAccess.bindBroker((node, request, responses) -> {
+            nodes.steps.add("started");
+            backups.snapshots("data", selection("n1").build());
+            return new Inbox<>();
+        });
+
+        assertRefused(
+                "TOO_MANY_REQUESTS",
+                "4 other listings",
+                () -> backups.snapshots("data", selection("n1").build()));
+        assertThat(nodes.steps).hasSize(4);
+        manager.taskAccess.bindBroker(nodes);
+        assertThat(backups.snapshots("data", selection("n1").build())).hasSize(1);
+    }
+
+    private void setDataNodeState(NodeStatus.State state) {
+        manager.store.write(tx -> tx.update(tx.nodes().get("n1").orElseThrow().toBuilder()
+                .setStatus(NodeStatus.newBuilder().setState(state))
+                .build()));
+    }
+
+    private void startLeader() {
+        leader = new BackupReconciler(manager.store, loops, nodes);
+        leader.start();
+        loops.settle();
+    }
+
+    private void startHangingBackup() throws Exception {
+        nodes.hangingStep = Action.SAVE;
+        backups.backUp("data", STOP);
+        loops.settle();
+        nodes.hanging.get(1, TimeUnit.MINUTES);
+        assertThat(volume().getLock().getStopsTasks()).isTrue();
+    }
+
+    /** Waits for the newest run to finish, and checks that the run has released the volume. */
+    private VolumeBackupRun awaitResult() throws InterruptedException {
+        loops.settle();
+        Volume finished = manager.store
+                .await(view -> BackupRuns.active(volume(view)).isEmpty(), Duration.ofMinutes(1))
+                .volumes()
+                .get("v1")
+                .orElseThrow();
+        assertThat(finished.hasLock()).isFalse();
+        return finished.getBackup().getRuns(0);
+    }
+
+    private Volume volume() {
+        return volume(manager.store.view());
+    }
+
+    private static Volume volume(View view) {
+        return view.volumes().get("v1").orElseThrow();
+    }
+
+    private void setPolicy(VolumeBackupPolicy policy) {
+        backups.setPolicy(VolumeBackupRequest.newBuilder()
+                .setReference("data")
+                .setPolicy(policy)
+                .build());
+    }
+
+    private static SnapshotSelection.Builder selection(String nodeId) {
+        return SnapshotSelection.newBuilder().setTarget("offsite").setNode(nodeId);
+    }
+
+    private static CreateBackupTargetRequest.Builder target(String name, String repository) {
+        return CreateBackupTargetRequest.newBuilder()
+                .setTarget(BackupTarget.newBuilder().setName(name).setRepository(repository))
+                .setPasswordSecret("key");
+    }
+
+    private Node givenNode(String id, String hostname) {
+        Node.Builder node = manager.givenNode(id, hostname).toBuilder();
+        node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.KNOWN);
+        manager.store.write(tx -> tx.update(node.build()));
+        return node.build();
+    }
+
+    private void givenSecret(String name, String value) {
+        manager.store.write(tx -> tx.create(Secret.newBuilder()
+                .setId(Ids.random())
+                .setSpec(SecretSpec.newBuilder()
+                        .setAnnotations(Annotations.newBuilder().setName(name))
+                        .setData(ByteString.copyFromUtf8(value)))
+                .build()));
+    }
+}

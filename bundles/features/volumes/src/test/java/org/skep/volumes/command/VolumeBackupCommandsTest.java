@@ -1,0 +1,173 @@
+package org.skep.volumes.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.ShellCommand;
+import org.skep.protocol.Annotations;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeDescription;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.volume.BackupProblem;
+import org.skep.protocol.volume.SnapshotSelection;
+import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.protocol.volume.VolumeData;
+import org.skep.protocol.volume.VolumeLocation;
+import org.skep.shell.commands.listing.LastBackupText;
+import org.skep.shell.commands.testing.CommandRunner;
+import org.skep.shell.commands.testing.FakeControl;
+import org.skep.shell.commands.testing.FakeSession;
+
+class VolumeBackupCommandsTest {
+
+    private final FakeControl control = new FakeControl();
+    private final FakeVolumeBackups backups = new FakeVolumeBackups(control);
+    private final FakeSession session = new FakeSession();
+
+    @BeforeEach
+    void createVolume() {
+        control.volumes.add(Volume.newBuilder()
+                .setId("v1")
+                .setSpec(VolumeSpec.newBuilder()
+                        .setAnnotations(Annotations.newBuilder().setName("data")))
+                .build());
+    }
+
+    private String run(ShellCommand command, String line) {
+        return CommandRunner.print(CommandRunner.run(command, session, line.split(" ")));
+    }
+
+    @Test
+    void createsInspectsAndRemovesTarget() {
+        run(new BackupTargetCreate(backups), "offsite --repository /backups --password-secret key -o s3.region=a=b");
+
+        assertThat(run(new BackupTargetLs(backups), "-q")).isEqualTo("offsite");
+        Outcome.Objects inspected =
+                (Outcome.Objects) CommandRunner.run(new BackupTargetInspect(backups), session, "offsite");
+        assertThat(inspected.objects().get(0))
+                .containsEntry("Repository", "/backups")
+                .containsEntry("Options", Map.of("s3.region", "a=b"));
+        run(new BackupTargetRm(backups), "offsite");
+        assertThat(backups.targets).isEmpty();
+    }
+
+    @Test
+    void backupOnDemandUsesStoredSettingsExceptRetention() {
+        run(
+                new VolumeBackup(control, backups),
+                "data --schedule @daily --target offsite --mode stop --before dump --keep-daily 7");
+        assertThat(backups.runs).isEmpty();
+        assertThat(control.volumes.get(0).getSpec().getBackup().getKeep().getDaily())
+                .isEqualTo(7);
+
+        assertThat(run(new VolumeBackup(control, backups), "data --mode live")).isEqualTo("01234567");
+
+        VolumeBackupPolicy policy = backups.runs.get(0).getBackup();
+        assertThat(policy.getTarget()).isEqualTo("offsite");
+        assertThat(policy.getMode()).isEqualTo(VolumeBackupPolicy.Mode.LIVE);
+        assertThat(policy.getBeforeList()).containsExactly("sh", "-c", "dump");
+        assertThat(policy.hasKeep()).isFalse();
+        assertThat(run(new VolumeSnapshots(control, backups), "data -q")).isEqualTo("01234567");
+
+        run(new VolumeBackup(control, backups), "data --no-schedule");
+        assertThat(control.volumes.get(0).getSpec().hasBackup()).isFalse();
+    }
+
+    @Test
+    void reportsFailedBackup() {
+        backups.problem = Optional.of(BackupProblem.newBuilder()
+                .setCode("RESTIC_MISSING")
+                .setMessage("node alpha: cannot run restic")
+                .build());
+
+        assertThatThrownBy(() -> run(new VolumeBackup(control, backups), "data"))
+                .hasMessage("cannot back up volume data: node alpha: cannot run restic");
+        assertThat(LastBackupText.of(control.volumes.get(0), Instant.EPOCH)).isEqualTo("Failed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "data --mode frozen, invalid --mode frozen",
+        "data --cancel --mode stop, --cancel cannot be combined with other flags",
+        "data --no-schedule --schedule @daily, --no-schedule cannot be combined with other flags",
+        "data --schedule-timezone UTC, --schedule-timezone requires --schedule"
+    })
+    void refusesInvalidFlags(String line, String message) {
+        assertThatThrownBy(() -> run(new VolumeBackup(control, backups), line)).hasMessage(message);
+        assertThat(backups.runs).isEmpty();
+        assertThat(backups.cancelled).isEmpty();
+    }
+
+    @Test
+    void restoreRequiresConfirmationAndKnownNode() {
+        assertThatThrownBy(() -> CommandRunner.run(new VolumeRestore(control, backups), session.typing("n"), "data"))
+                .hasMessage("volume restore has been cancelled");
+        assertThatThrownBy(() -> run(new VolumeRestore(control, backups), "data -f --to nowhere"))
+                .hasMessage("no such node: nowhere");
+        assertThat(backups.runs).isEmpty();
+
+        run(new VolumeRestore(control, backups), "data -f --snapshot 0123 --from other");
+
+        assertThat(backups.runs.get(0).getRestore())
+                .isEqualTo(SnapshotSelection.newBuilder()
+                        .setSnapshot("0123")
+                        .setSourceVolume("other")
+                        .build());
+    }
+
+    @Test
+    void restorePromptNamesTheSnapshotAndTheOtherData() {
+        Node node = Node.newBuilder()
+                .setId("n2")
+                .setDescription(NodeDescription.newBuilder().setHostname("beta"))
+                .build();
+        control.nodes.add(node);
+        control.volumes.set(
+                0,
+                VolumeLocations.with(
+                        control.volumes.get(0),
+                        VolumeLocations.location(
+                                node,
+                                VolumeLocation.State.OUTDATED,
+                                VolumeData.newBuilder()
+                                        .setHasContent(true)
+                                        .setSizeBytes(2000)
+                                        .build())));
+
+        run(new VolumeRestore(control, backups), "data -f --to beta");
+        CommandRunner.run(new VolumeRestore(control, backups), session.typing("y"), "data", "--to", "beta");
+
+        assertThat(session.stderr())
+                .contains("with snapshot 01234567", "data on beta: 2kB, unknown age, not the current data");
+        assertThat(backups.runs)
+                .extracting(run -> run.getRestore().getOverwrite())
+                .containsExactly(false, true);
+    }
+
+    @Test
+    void forgetDeletesTheSnapshotsThatItLists() {
+        assertThatThrownBy(() -> run(new VolumeForget(control, backups), "data -f"))
+                .hasMessage("specify either snapshots or --series");
+        assertThatThrownBy(() -> run(new VolumeForget(control, backups), "data -f 9999"))
+                .hasMessage("the repository has no snapshot 9999");
+        assertThatThrownBy(() ->
+                        CommandRunner.run(new VolumeForget(control, backups), session.typing("n"), "data", "0123"))
+                .hasMessage("volume forget has been cancelled");
+        assertThat(session.stderr()).contains("01234567 (", "series none)");
+        assertThat(backups.runs).isEmpty();
+
+        assertThat(run(new VolumeForget(control, backups), "data -f --series none"))
+                .isEqualTo("01234567");
+        assertThat(backups.runs.get(0).getForget().getSnapshotIdsList()).containsExactly(FakeVolumeBackups.SNAPSHOT_ID);
+    }
+}

@@ -1,0 +1,29 @@
+package org.skep.volumes.command;
+
+import org.skep.shell.commands.testing.CommandTable;
+import org.skep.shell.commands.testing.FakeControl;
+import org.skep.volumes.VolumeBackups;
+
+class VolumeCommandTableTest extends CommandTable {
+
+    private static final String TABLE = """
+            ADMIN     backup-target create
+            ADMIN     backup-target rm, backup-target remove
+            ADMIN     volume forget
+            OPERATOR  volume backup
+            OPERATOR  volume move
+            OPERATOR  volume restore
+            VIEWER    backup-target inspect
+            VIEWER    backup-target ls, backup-target list
+            VIEWER    volume snapshots
+            """;
+
+    VolumeCommandTableTest() {
+        super(TABLE);
+    }
+
+    @Override
+    protected Object fakeDependency(Class<?> type) {
+        return type == VolumeBackups.class ? new FakeVolumeBackups(new FakeControl()) : super.fakeDependency(type);
+    }
+}

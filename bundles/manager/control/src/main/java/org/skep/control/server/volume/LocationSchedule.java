@@ -1,0 +1,91 @@
+package org.skep.control.server.volume;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import org.skep.protocol.Volume;
+import org.skep.protocol.volume.VolumeLocation;
+import org.skep.store.View;
+import org.skep.store.loop.Loop;
+import org.skep.store.volume.VolumeLease;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides when periodic work visits each location of an idle volume. */
+public final class LocationSchedule {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    /** Measuring reads every directory, so the interval for a location doubles up to this limit. */
+    private static final Duration MAX_INTERVAL = Duration.ofMinutes(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocationSchedule.class);
+
+    /** If any of these values changes, the location's interval starts again. */
+    private record Key(
+            String volumeId,
+            String nodeId,
+            VolumeLocation.State state,
+            boolean nodeReady,
+            String moveId,
+            boolean restored) {}
+
+    private record Schedule(Instant next, Duration interval) {}
+
+    public interface Visitor {
+        /** @return false if the visit is to be repeated soon */
+        boolean visit(Volume volume, VolumeLocation location) throws InterruptedException;
+    }
+
+    private final InstantSource clock;
+    private Map<Key, Schedule> schedules = new HashMap<>();
+
+    public LocationSchedule(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    /** Runs the work at the shortest interval, until the loop is closed. */
+    public static void repeat(Loop loop, VolumeNodes.Work work) {
+        loop.after(INTERVAL, () -> {
+            try {
+                work.run();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (RuntimeException e) {
+                LOG.error("cannot check the data of volumes", e);
+            }
+            repeat(loop, work);
+        });
+    }
+
+    public void visitDue(View view, Visitor visitor) throws InterruptedException {
+        Map<Key, Schedule> previous = schedules;
+        schedules = new HashMap<>();
+        for (Volume volume : view.volumes().all()) {
+            for (VolumeLocation location : volume.getLocationsList()) {
+                boolean ready = view.nodes()
+                        .get(location.getNodeId())
+                        .filter(VolumeNodes::isReady)
+                        .isPresent();
+                Key key = new Key(
+                        volume.getId(),
+                        location.getNodeId(),
+                        location.getState(),
+                        ready,
+                        volume.getMove().getId(),
+                        volume.getRestored());
+                Schedule schedule = previous.getOrDefault(key, new Schedule(Instant.MIN, INTERVAL));
+                if (VolumeLease.isIdle(volume) && !clock.instant().isBefore(schedule.next())) {
+                    boolean done = visitor.visit(volume, location);
+                    Duration interval = done ? schedule.interval().multipliedBy(2) : schedule.interval();
+                    schedule = new Schedule(
+                            clock.instant().plus(schedule.interval()),
+                            interval.compareTo(MAX_INTERVAL) < 0 ? interval : MAX_INTERVAL);
+                }
+                schedules.put(key, schedule);
+            }
+        }
+    }
+}
