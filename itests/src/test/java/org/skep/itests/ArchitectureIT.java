@@ -29,7 +29,7 @@ class ArchitectureIT {
             Map.entry("org.skep.grpc", Set.of()),
             Map.entry("org.skep.rpc", Set.of("protocol", "api", "store")),
             Map.entry("org.skep.files", Set.of("protocol", "api", "store", "rpc")),
-            Map.entry("org.skep.images", Set.of("protocol", "api", "store", "rpc", "http")),
+            Map.entry("org.skep.images", Set.of("protocol", "api", "store", "rpc", "files", "http")),
             Map.entry("org.skep.pki", Set.of("protocol", "api", "store", "rpc")),
             Map.entry("org.skep.control", Set.of("protocol", "api", "store", "files", "pki", "rpc", "template")),
             Map.entry("org.skep.plugin.host", Set.of("protocol", "api", "store", "control", "control.server")),
@@ -53,8 +53,11 @@ class ArchitectureIT {
             Map.entry("org.skep.plugins", Set.of("api")),
             Map.entry("org.skep.jobs", Set.of("api")),
             Map.entry("org.skep.builds", Set.of("protocol", "api", "compose", "control", "images", "shell")),
-            Map.entry("org.skep.compose.projects", Set.of("protocol", "api", "compose", "control", "shell", "template")),
-            Map.entry("org.skep.migration", Set.of("protocol", "api", "control", "docker.json", "http", "shell", "template")),
+            Map.entry(
+                    "org.skep.compose.projects", Set.of("protocol", "api", "compose", "control", "shell", "template")),
+            Map.entry(
+                    "org.skep.migration",
+                    Set.of("protocol", "api", "control", "docker.json", "http", "shell", "template")),
             Map.entry("org.skep.provisioning", Set.of("protocol", "api", "control", "shell")),
             Map.entry("org.skep.alerts", Set.of("api")),
             Map.entry("org.skep.ingress", Set.of("api")),
@@ -76,7 +79,8 @@ class ArchitectureIT {
                             "docker.json",
                             "shell",
                             "plugins",
-                            "images", "template")));
+                            "images",
+                            "template")));
 
     static Stream<Path> skepBundles() {
         return Stream.concat(
