@@ -33,12 +33,12 @@ public record LeaderStub(ControlBlockingV2Stub stub) {
         }
     }
 
-    <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
+    public <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
         return call(leader ->
                 ClientCalls.blockingV2UnaryCall(leader.getChannel(), method, leader.getCallOptions(), request));
     }
 
-    <Q, P, A> List<A> list(MethodDescriptor<Q, P> method, Q request, Function<P, List<A>> items) {
+    public <Q, P, A> List<A> list(MethodDescriptor<Q, P> method, Q request, Function<P, List<A>> items) {
         return list(
                 leader -> ClientCalls.blockingV2ServerStreamingCall(
                         leader.getChannel(), method, leader.getCallOptions(), request),
