@@ -23,7 +23,7 @@ class VolumeAuthorizationTest extends AuthorizationTestBase {
     void startBundle() {
         LocalControlFixture leader = managers.get("a").local;
         leader.methods().bindProvider(new VolumeMoveOperations(leader.store()));
-        leader.methods().bindProvider(new VolumeBackupOperations(leader.store(), leader.taskAccess()));
+        leader.methods().bindProvider(new VolumeBackupOperations(leader.store()));
     }
 
     private static VolumeBackups backups(Control control) {

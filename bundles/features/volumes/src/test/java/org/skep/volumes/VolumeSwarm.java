@@ -16,8 +16,6 @@ import org.skep.api.node.SwarmMembership;
 import org.skep.control.backup.Backup;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
-import org.skep.control.server.event.EventRecorder;
-import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.control.server.node.NodeOperations;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceOperations;
@@ -61,13 +59,12 @@ final class VolumeSwarm implements AutoCloseable {
     final SimulatedHosts hosts;
     private final ManagerStore manager = new ManagerStore();
     private final ManagerDriverRegistry drivers = new ManagerDriverRegistry();
-    private final TaskAccessOperations access = new TaskAccessOperations(manager, new EventRecorder(manager));
     final ServiceOperations services =
             ServiceOperations.withClock(manager, new PlacementStrategyRegistry(), drivers, loops.clock());
     final NodeOperations nodes = new NodeOperations(manager);
-    final VolumeOperations volumes = new VolumeOperations(manager, drivers, access);
+    final VolumeOperations volumes = new VolumeOperations(manager, drivers);
     final VolumeMoveOperations moves = new VolumeMoveOperations(manager);
-    final VolumeBackupOperations backups = new VolumeBackupOperations(manager, access, loops.clock());
+    final VolumeBackupOperations backups = new VolumeBackupOperations(manager, loops.clock());
     private final List<AutoCloseable> leaderLoops = new ArrayList<>();
     private volatile TestStore store = new TestStore(loops.clock());
 
@@ -93,7 +90,7 @@ final class VolumeSwarm implements AutoCloseable {
         manager.bindProposer(entry -> {
             throw new UnsupportedOperationException();
         });
-        access.bindBroker(hosts);
+        manager.bindBroker(hosts);
         startLeader();
     }
 

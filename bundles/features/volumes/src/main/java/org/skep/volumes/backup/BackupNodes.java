@@ -4,12 +4,16 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.control.server.ControlErrors;
+import org.skep.control.server.NodeCall;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.reach.FromNode;
+import org.skep.protocol.volume.BackupProblem;
+import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.View;
 import org.skep.store.volume.DrainRules;
@@ -38,7 +42,7 @@ record BackupNodes(View view) {
                 .filter(BackupNodes::isReady)
                 .map(BackupNodes::requireUsable)
                 .orElseThrow(() -> SkepException.state(
-                        "NODE_UNREACHABLE",
+                        NodeCall.UNREACHABLE,
                         "the data of volume " + name + " is on node " + VolumeLocations.nodeName(location)
                                 + ", which is down",
                         hint));
@@ -54,7 +58,7 @@ record BackupNodes(View view) {
 
     private static Node requireUsable(Node node) {
         if (!isReady(node)) {
-            throw SkepException.state("NODE_UNREACHABLE", "node " + Names.of(node) + " is down", "");
+            throw SkepException.state(NodeCall.UNREACHABLE, "node " + Names.of(node) + " is down", "");
         }
         if (node.getDescription().getFeatureLevel() < REQUIRED_FEATURE_LEVEL) {
             throw SkepException.state(
@@ -74,5 +78,16 @@ record BackupNodes(View view) {
                     "node " + name + " is paused or drained, so the volume's tasks could not start there afterwards",
                     "run \"node update --availability active " + name + "\"");
         }
+    }
+
+    /** Returns the result of a backup step, or throws the problem that the node reported. */
+    static VolumeBackupStepResult stepResult(Node node, FromNode response) {
+        VolumeBackupStepResult step = response.getVolumeBackup();
+        if (step.hasProblem()) {
+            BackupProblem problem = step.getProblem();
+            throw SkepException.state(
+                    problem.getCode(), "node " + Names.of(node) + ": " + problem.getMessage(), problem.getHint());
+        }
+        return step;
     }
 }

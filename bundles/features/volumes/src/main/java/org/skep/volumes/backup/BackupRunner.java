@@ -9,6 +9,7 @@ import java.util.function.UnaryOperator;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.ControlErrors;
+import org.skep.control.server.NodeCall;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.control.server.volume.VolumeMoveValidator;
 import org.skep.control.server.volume.VolumeNodes;
@@ -52,6 +53,7 @@ final class BackupRunner implements Runnable {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofHours(24);
     private static final Duration CLEAN_UP_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final int MAX_ERROR_OUTPUT = 300;
     private static final Logger LOG = LoggerFactory.getLogger(BackupRunner.class);
 
     private final Store store;
@@ -267,20 +269,31 @@ final class BackupRunner implements Runnable {
         showStep("running the before command");
         ExecStart.Builder start =
                 ExecStart.newBuilder().setTaskId(task.get().getId()).addAllCommand(command);
-        try (NodeCall call =
-                NodeCall.start(broker, node, ReachRequest.newBuilder().setExec(start))) {
+        StringBuffer errors = new StringBuffer();
+        try (NodeCall call = NodeCall.start(
+                broker,
+                node,
+                ReachRequest.newBuilder().setExec(start).build(),
+                message -> collectErrors(message.getExec(), errors))) {
             ExecOutput output = await(call, this::checkNotEnded).getExec();
             if (output.getWhatCase() != ExecOutput.WhatCase.EXIT_CODE || output.getExitCode() != 0) {
+                String errorOutput =
+                        errors.toString().replaceAll("\\p{Cntrl}+", " ").strip();
                 String reason = output.hasProblem()
                         ? output.getProblem().getMessage()
-                        : "exit status " + output.getExitCode()
-                                + (call.errorOutput().isEmpty() ? "" : ": " + call.errorOutput());
+                        : "exit status " + output.getExitCode() + (errorOutput.isEmpty() ? "" : ": " + errorOutput);
                 throw SkepException.state(
                         "BEFORE_COMMAND_FAILED",
                         "the before command failed in task " + TaskNames.of(task.get()) + ": " + reason,
                         "try the command with \"task exec\"");
             }
         }
+    }
+
+    /** Keeps the end of the command's standard error, and returns whether the command has ended. */
+    private static boolean collectErrors(ExecOutput output, StringBuffer errors) {
+        errors.append(output.getErr().toStringUtf8()).delete(0, Math.max(0, errors.length() - MAX_ERROR_OUTPUT));
+        return !output.hasOut() && !output.hasErr();
     }
 
     private VolumeBackupStep.Builder step(String target, String sourceVolume) {
@@ -293,9 +306,9 @@ final class BackupRunner implements Runnable {
     /** @param check throws to end the wait */
     private VolumeBackupStepResult call(Node node, VolumeBackupStep.Builder step, Runnable check)
             throws InterruptedException {
-        try (NodeCall call =
-                NodeCall.start(broker, node, ReachRequest.newBuilder().setVolumeBackup(step))) {
-            return call.stepResult(await(call, check));
+        try (NodeCall call = NodeCall.start(
+                broker, node, ReachRequest.newBuilder().setVolumeBackup(step).build())) {
+            return BackupNodes.stepResult(node, await(call, check));
         }
     }
 

@@ -16,8 +16,8 @@ import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ErrorValues;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
+import org.skep.control.server.NodeCall;
 import org.skep.control.server.authz.CallAuthorization;
-import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.volume.BackupPolicyValidator;
 import org.skep.control.server.volume.BackupTargets;
@@ -58,19 +58,17 @@ public final class VolumeBackupOperations implements ControlMethods {
     private static final int MAX_CONCURRENT_LISTINGS = 4;
 
     private final ManagerStore store;
-    private final TaskAccessOperations taskAccess;
     private final Clock clock;
     private final Semaphore listings = new Semaphore(MAX_CONCURRENT_LISTINGS);
 
-    public VolumeBackupOperations(ManagerStore store, TaskAccessOperations taskAccess, Clock clock) {
+    public VolumeBackupOperations(ManagerStore store, Clock clock) {
         this.store = store;
-        this.taskAccess = taskAccess;
         this.clock = clock;
     }
 
     @Activate
-    public VolumeBackupOperations(@Reference ManagerStore store, @Reference TaskAccessOperations taskAccess) {
-        this(store, taskAccess, Clock.systemUTC());
+    public VolumeBackupOperations(@Reference ManagerStore store) {
+        this(store, Clock.systemUTC());
     }
 
     @Override
@@ -185,11 +183,13 @@ public final class VolumeBackupOperations implements ControlMethods {
                     "try again in a moment");
         }
         try (NodeCall call = NodeCall.start(
-                taskAccess.broker(), node, ReachRequest.newBuilder().setVolumeBackup(step))) {
+                store.broker(),
+                node,
+                ReachRequest.newBuilder().setVolumeBackup(step).build())) {
             FromNode response = call.await(LIST_TIMEOUT)
                     .orElseThrow(() -> SkepException.state(
                             "BACKUP_TIMEOUT", "node " + Names.of(node) + " did not list the snapshots", ""));
-            return call.stepResult(response).getSnapshotsList();
+            return BackupNodes.stepResult(node, response).getSnapshotsList();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw SkepException.state(ErrorCodes.NO_LEADER, "this manager can no longer send requests to nodes", "");

@@ -89,10 +89,6 @@ final class LeftoverCleaner {
                 .setAction(VolumeBackupStep.Action.CLEAN_UP)
                 .setVolume(name);
         FromNode response = nodes.ask(node, ReachRequest.newBuilder().setVolumeBackup(step));
-        VolumeNodes.check(
-                node,
-                response.hasVolumeBackup()
-                        ? response.getVolumeBackup().getProblem().getMessage()
-                        : "the request was interrupted");
+        VolumeNodes.check(node, response.getVolumeBackup().getProblem().getMessage());
     }
 }

@@ -5,7 +5,10 @@ import com.google.protobuf.Timestamp;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.skep.control.server.NodeCall;
 import org.skep.control.server.volume.VolumeNodes;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
@@ -45,19 +48,25 @@ record VolumeCopier(VolumeNodes nodes) {
         MessageSink<ToNode> toSource = sender.start(settings.toBuilder().setStep(VolumeTransfer.Step.SEND));
         try {
             receiver.peer.complete(toSource);
-            nodes.await(source, CompletableFuture.anyOf(sender.startedAt, failed), () -> 0);
+            await(source, sender.startedAt, failed, () -> 0);
             MessageSink<ToNode> toDestination = receiver.start(
                     settings.toBuilder().setStep(VolumeTransfer.Step.RECEIVE).setStartedAt(sender.startedAt.join()));
             try {
                 sender.peer.complete(toDestination);
                 // The receiver's result is decisive: rsync reports the sender's errors there too.
-                nodes.await(destination, CompletableFuture.anyOf(receiver.done, failed), transferred::get);
+                await(destination, receiver.done, failed, transferred::get);
             } finally {
                 toDestination.end();
             }
         } finally {
             toSource.end();
         }
+    }
+
+    private void await(Node node, CompletableFuture<?> result, CompletableFuture<Void> failed, LongSupplier progress)
+            throws InterruptedException {
+        CompletableFuture<Node> ended = CompletableFuture.anyOf(result, failed).thenApply(unused -> node);
+        nodes.await(node, timeout -> NodeCall.await(Names.of(node), ended, timeout), progress);
     }
 
     /** Passes the output of one node's rsync to the other node, with the flow control of both streams. */

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.server.NodeCall;
 import org.skep.control.server.volume.OutdatedCopies;
 import org.skep.control.server.volume.VolumeMoveValidator;
 import org.skep.control.server.volume.VolumeNodes;
@@ -147,7 +148,7 @@ final class VolumeMoveRun {
             try {
                 return copyWhileTasksRun(source, destination);
             } catch (SkepException e) {
-                if (attempt == MAX_COPY_ATTEMPTS || !e.code().equals(VolumeNodes.UNREACHABLE)) {
+                if (attempt == MAX_COPY_ATTEMPTS || !e.code().equals(NodeCall.UNREACHABLE)) {
                     throw e;
                 }
             }

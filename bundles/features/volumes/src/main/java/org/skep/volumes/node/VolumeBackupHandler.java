@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.skep.agent.volume.MarkerFile;
 import org.skep.agent.volume.NodeVolumes;
 import org.skep.agent.volume.RestoreJournal;
-import org.skep.agent.volume.RestoreStaging;
+import org.skep.agent.volume.StagingDirectory;
 import org.skep.agent.volume.VolumeDirectories;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
@@ -94,7 +94,8 @@ final class VolumeBackupHandler {
             case DELETE -> repository.delete(step.getSnapshotIdsList());
             case DOWNLOAD -> result.mergeFrom(download(directories, repository, volume, step.getSnapshot()));
             case INSTALL -> install(directories, volume, step.getSeries());
-            case CLEAN_UP -> new RestoreStaging(directories.existing(volume)).cleanUp();
+            case CLEAN_UP ->
+                StagingDirectory.forRestore(directories.existing(volume)).cleanUp();
             case UNRECOGNIZED ->
                 throw SkepException.state("OLDER_NODE", "this version lacks the requested step", "upgrade the node");
         }
@@ -109,13 +110,13 @@ final class VolumeBackupHandler {
                         Volume.getDefaultInstance(), repository.snapshots().orElse(List.of()), snapshot)
                 .getId();
         long size = repository.restoredSize(id);
-        RestoreStaging staging = new RestoreStaging(directories.createIfMissing(volume));
+        StagingDirectory staging = StagingDirectory.forRestore(directories.createIfMissing(volume));
         try {
-            staging.create(size);
-            repository.restore(id, staging.download());
-            staging.complete();
+            staging.reset("the snapshot", size);
+            repository.restore(id, staging.path());
+            staging.completeDownload();
         } catch (IOException | InterruptedException | RuntimeException e) {
-            staging.deleteDownload();
+            staging.delete();
             throw e;
         }
         return VolumeBackupStepResult.newBuilder()
@@ -125,17 +126,17 @@ final class VolumeBackupHandler {
     }
 
     private void install(VolumeDirectories directories, String volume, String series) throws InterruptedException {
-        RestoreStaging staging = new RestoreStaging(directories.existing(volume));
+        StagingDirectory staging = StagingDirectory.forRestore(directories.existing(volume));
         directories.whileUnused(volume, () -> {
             try {
-                MarkerFile marker = new MarkerFile(staging.data());
+                MarkerFile marker = new MarkerFile(staging.volume());
                 marker.clear();
-                journal.begin(volume, staging.data());
-                staging.install();
+                journal.begin(volume, staging.volume());
+                staging.replace();
                 journal.end(volume);
                 marker.write(VolumeMarker.newBuilder()
                         .setSeries(series)
-                        .setSavedContent(!series.isEmpty() && NodeVolumes.hasContent(staging.data()))
+                        .setSavedContent(!series.isEmpty() && NodeVolumes.hasContent(staging.volume()))
                         .build());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

@@ -96,7 +96,7 @@ final class VolumeTransferSession implements MessageSink<ToNode> {
             volumes.whileUnused(request.getName(), () -> {});
         } else {
             // After this, the first write to a mapped page updates the file's modification time again.
-            flush(directory);
+            StagingDirectory.flush(directory);
         }
         respond(VolumeTransferOutput.newBuilder().setStartedAt(start).build());
         copy(Rsync.sender(directory));
@@ -107,12 +107,12 @@ final class VolumeTransferSession implements MessageSink<ToNode> {
             volumes.createIfMissing(request.getName());
             whileUnused(this::prepare);
         }
-        StagingDirectory staging = new StagingDirectory(volumes.existing(request.getName()));
+        StagingDirectory staging = StagingDirectory.forMove(volumes.existing(request.getName()));
         copy(Rsync.receiver(staging.path()));
         if (!request.getLast()) {
             staging.invalidateFilesModifiedSince(Times.instant(request.getStartedAt()));
         }
-        flush(staging.path());
+        StagingDirectory.flush(staging.path());
     }
 
     private void prepare(StagingDirectory staging) throws IOException {
@@ -127,7 +127,7 @@ final class VolumeTransferSession implements MessageSink<ToNode> {
             DirectoryTree.delete(staging.volume());
             Files.createDirectory(staging.volume());
         }
-        staging.reset(request.getRequiredBytes());
+        staging.reset("the volume", request.getRequiredBytes());
     }
 
     private void install(StagingDirectory staging) throws IOException {
@@ -144,20 +144,11 @@ final class VolumeTransferSession implements MessageSink<ToNode> {
     private void whileUnused(StagingAction action) throws InterruptedException {
         volumes.whileUnused(request.getName(), () -> {
             try {
-                action.run(new StagingDirectory(volumes.existing(request.getName())));
+                action.run(StagingDirectory.forMove(volumes.existing(request.getName())));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         });
-    }
-
-    /** Writes the directory's file system to disk. */
-    private static void flush(Path directory) throws IOException, InterruptedException {
-        try (HelperProcess sync = new HelperProcess(new ProcessBuilder("sync", "-f", directory.toString()))) {
-            if (sync.waitFor() != 0) {
-                throw new IOException(sync.firstError());
-            }
-        }
     }
 
     /** Other threads serve the streams, because a thread that reads from a process cannot be interrupted. */

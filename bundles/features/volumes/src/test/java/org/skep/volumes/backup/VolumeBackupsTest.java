@@ -69,8 +69,7 @@ class VolumeBackupsTest {
     private final ManagerFixture manager = ManagerFixture.leading();
     private final ManualLoops loops = new ManualLoops();
     private final BackupTargetOperations targets = new BackupTargetOperations(manager.access);
-    private final VolumeBackupOperations backups =
-            new VolumeBackupOperations(manager.access, manager.taskAccess, loops.clock());
+    private final VolumeBackupOperations backups = new VolumeBackupOperations(manager.access, loops.clock());
     private final ScriptedNodes nodes = new ScriptedNodes();
     private BackupReconciler leader;
 
@@ -435,7 +434,7 @@ class VolumeBackupsTest {
     @Test
     void limitsConcurrentListings() {
         // Each listing starts the next before it returns.
-        manager.taskAccess.bindBroker((node, request, responses) -> {
+        manager.access.bindBroker((node, request, responses) -> {
             nodes.steps.add("started");
             backups.snapshots("data", selection("n1").build());
             return new Inbox<>();
@@ -446,7 +445,7 @@ class VolumeBackupsTest {
                 "4 other listings",
                 () -> backups.snapshots("data", selection("n1").build()));
         assertThat(nodes.steps).hasSize(4);
-        manager.taskAccess.bindBroker(nodes);
+        manager.access.bindBroker(nodes);
         assertThat(backups.snapshots("data", selection("n1").build())).hasSize(1);
     }
 

@@ -56,12 +56,12 @@ class VolumeDataTest {
         final TestStore store = manager.store;
         final ManualLoops loops = new ManualLoops();
         final FakeVolumeNodes nodes = new FakeVolumeNodes();
-        final VolumeOperations volumes = new VolumeOperations(manager.access, manager.drivers, manager.taskAccess);
+        final VolumeOperations volumes = new VolumeOperations(manager.access, manager.drivers);
         final VolumeMoveOperations moves = new VolumeMoveOperations(manager.access);
         String acknowledged = "rows";
 
         Swarm() {
-            manager.taskAccess.bindBroker(nodes);
+            manager.access.bindBroker(nodes);
             for (String id : List.of("a", "b")) {
                 Node.Builder node = manager.givenNode(id, "host-" + id).toBuilder();
                 node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.KNOWN);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.agent.volume.MarkerFile;
 import org.skep.agent.volume.RestoreJournal;
-import org.skep.agent.volume.RestoreStaging;
+import org.skep.agent.volume.StagingDirectory;
 import org.skep.agent.volume.VolumeDirectories;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
@@ -181,10 +181,11 @@ class VolumeBackupHandlerTest {
 
     @Test
     void refusesSnapshotThatDoesNotFit() {
-        RestoreStaging staging = new RestoreStaging(data);
+        StagingDirectory staging = StagingDirectory.forRestore(data);
 
-        assertThatThrownBy(() -> staging.create(Long.MAX_VALUE)).hasMessageContaining("the snapshot needs");
-        assertThat(staging.download()).doesNotExist();
+        assertThatThrownBy(() -> staging.reset("the snapshot", Long.MAX_VALUE))
+                .hasMessageContaining("the snapshot needs");
+        assertThat(staging.path()).doesNotExist();
     }
 
     @Test

@@ -1,11 +1,11 @@
 package org.skep.control.client;
 
-import org.skep.control.LeaderStub;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.skep.control.Contents;
+import org.skep.control.LeaderStub;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.protocol.Version;
 import org.skep.protocol.control.Content;

@@ -18,6 +18,7 @@ import org.skep.control.server.authz.OperatorTransaction;
 import org.skep.control.support.ChangeSignal;
 import org.skep.control.support.ConsensusTracker;
 import org.skep.control.support.DynamicReference;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Capacity;
 import org.skep.store.Consensus;
 import org.skep.store.Proposer;
@@ -43,6 +44,7 @@ public final class ManagerStore {
     private final DynamicReference<SwarmMembership> membership = new DynamicReference<>(signal::signal);
     private final DynamicReference<Store> store = new DynamicReference<>(signal::signal);
     private final DynamicReference<Proposer> proposer = new DynamicReference<>(signal::signal);
+    private final DynamicReference<NodeRequestBroker> broker = new DynamicReference<>(() -> {});
     private final ConsensusTracker consensusTracker = new ConsensusTracker(signal::signal);
 
     public ManagerStore() {
@@ -100,6 +102,25 @@ public final class ManagerStore {
 
     void unbindConsensus(Consensus service) {
         consensusTracker.unbind(service);
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    public void bindBroker(NodeRequestBroker service) {
+        broker.bind(service);
+    }
+
+    void unbindBroker(NodeRequestBroker service) {
+        broker.unbind(service);
+    }
+
+    /** Returns the broker for requests to nodes. Fails with {@code NO_LEADER} on a follower. */
+    public NodeRequestBroker broker() {
+        return broker.get()
+                .orElseThrow(() -> SkepException.state(
+                        ErrorCodes.NO_LEADER, "cannot send requests to nodes: the swarm has no leader", "try again"));
     }
 
     /** Returns the Raft service, if it is running. */

@@ -1,7 +1,6 @@
 package org.skep.control.server;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,20 +13,17 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
-import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.Inbox;
-import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.NodeRequestBroker;
 
 /**
- * Sends one request to many nodes, in batches and with a timeout.
+ * Sends a request to each of many nodes, in batches and with a timeout.
  *
  * @param onResponse creates a result from a node's name and response
  * @param onFailure creates a result from an error message, which names the node
  */
 public record NodeFanOut<A>(
         NodeRequestBroker broker,
-        ReachRequest request,
+        Function<Node, ReachRequest> request,
         BiFunction<String, FromNode, A> onResponse,
         Function<String, A> onFailure) {
 
@@ -35,6 +31,14 @@ public record NodeFanOut<A>(
 
     /** The total timeout for all nodes. The broker fails a request sooner if the node does not connect. */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(50);
+
+    public NodeFanOut(
+            NodeRequestBroker broker,
+            ReachRequest request,
+            BiFunction<String, FromNode, A> onResponse,
+            Function<String, A> onFailure) {
+        this(broker, node -> request, onResponse, onFailure);
+    }
 
     /** @return the result for each node, by node ID */
     public Map<String, A> send(List<Node> nodes) {
@@ -50,33 +54,31 @@ public record NodeFanOut<A>(
         return responses;
     }
 
+    /** Sends all requests at once, so that a slow node cannot use up the timeout of other nodes. */
+    public Map<String, A> sendAtOnce(List<Node> nodes, Duration timeout) {
+        return sendBatch(nodes, System.nanoTime() + timeout.toNanos());
+    }
+
     private Map<String, A> sendBatch(List<Node> nodes, long deadline) {
-        Map<Node, Inbox<FromNode>> inboxes = new LinkedHashMap<>();
-        List<MessageSink<ToNode>> openRequests = new ArrayList<>();
-        for (Node node : nodes) {
-            Inbox<FromNode> inbox = new Inbox<>();
-            inboxes.put(node, inbox);
-            openRequests.add(broker.ask(node.getId(), request, inbox));
-        }
+        Map<Node, NodeCall> calls = new LinkedHashMap<>();
         Map<String, A> responses = new HashMap<>();
         try {
-            for (Map.Entry<Node, Inbox<FromNode>> inbox : inboxes.entrySet()) {
-                responses.put(
-                        inbox.getKey().getId(), awaitResponse(Names.of(inbox.getKey()), inbox.getValue(), deadline));
+            nodes.forEach(node -> calls.put(node, NodeCall.start(broker, node, request.apply(node))));
+            for (Node node : nodes) {
+                responses.put(node.getId(), awaitResponse(Names.of(node), calls.get(node), deadline));
             }
             return responses;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw SkepException.state(ErrorCodes.NO_LEADER, "this manager can no longer send requests to nodes", "");
         } finally {
-            openRequests.forEach(MessageSink::end);
-            inboxes.values().forEach(Inbox::close);
+            calls.values().forEach(NodeCall::close);
         }
     }
 
-    private A awaitResponse(String nodeName, Inbox<FromNode> inbox, long deadline) throws InterruptedException {
+    private A awaitResponse(String nodeName, NodeCall call, long deadline) throws InterruptedException {
         try {
-            return inbox.next(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())))
+            return call.await(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())))
                     .map(message -> onResponse.apply(nodeName, message))
                     .orElseGet(() -> onFailure.apply(nodeName + ": the request timed out"));
         } catch (SkepException e) {

@@ -61,12 +61,12 @@ public final class LocalControlFixture {
         events.bindConsensus(consensus);
         PlacementStrategyRegistry strategies = new PlacementStrategyRegistry();
         NetworkOperations networks = new NetworkOperations(access, drivers);
-        VolumeOperations volumes = new VolumeOperations(access, drivers, taskAccess);
+        VolumeOperations volumes = new VolumeOperations(access, drivers);
         StackOperations stacks = new StackOperations(access, networks, volumes, strategies, drivers);
         List.of(
                         new ServiceOperations(access, strategies, drivers),
                         stacks,
-                        new MigrationOperations(access, taskAccess, stacks),
+                        new MigrationOperations(access, stacks),
                         new TaskOperations(access),
                         new NodeOperations(access),
                         networks,
@@ -80,7 +80,7 @@ public final class LocalControlFixture {
                         new RebalanceOperations(access),
                         events,
                         new BackupOperations(access, networks, volumes, strategies, drivers),
-                        new UserOperations(access, taskAccess))
+                        new UserOperations(access))
                 .forEach(methods::bindProvider);
     }
 
@@ -115,7 +115,7 @@ public final class LocalControlFixture {
     }
 
     public void broker(NodeRequestBroker broker) {
-        taskAccess.bindBroker(broker);
+        access.bindBroker(broker);
     }
 
     public void broker(LogBroker broker) {

@@ -8,8 +8,6 @@ import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmMembership;
-import org.skep.control.server.event.EventRecorder;
-import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.control.testing.FakeConsensus;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
@@ -39,7 +37,6 @@ public final class ManagerFixture {
     public final TestStore store = new TestStore();
     public final ManagerStore access = new ManagerStore(Duration.ofMillis(50));
     public final ManagerDriverRegistry drivers = new ManagerDriverRegistry();
-    public final TaskAccessOperations taskAccess = new TaskAccessOperations(access, new EventRecorder(access));
 
     public static ManagerFixture leading() {
         ManagerFixture manager = new ManagerFixture();

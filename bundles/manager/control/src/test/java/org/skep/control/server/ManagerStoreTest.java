@@ -47,7 +47,7 @@ class ManagerStoreTest {
                 "NOT_A_MANAGER", hint, () -> ContentOperations.configs(outside).list());
         assertRefused("NOT_A_MANAGER", hint, () -> new NetworkOperations(outside, manager.drivers)
                 .create(ManagerFixture.network("a")));
-        assertRefused("NOT_A_MANAGER", hint, () -> new VolumeOperations(outside, manager.drivers, manager.taskAccess)
+        assertRefused("NOT_A_MANAGER", hint, () -> new VolumeOperations(outside, manager.drivers)
                 .remove(RemoveVolumeRequest.newBuilder().setReference("a").build()));
         assertRefused("NOT_A_MANAGER", hint, () -> new ServiceWatches(outside).follow(Service.getDefaultInstance()));
     }

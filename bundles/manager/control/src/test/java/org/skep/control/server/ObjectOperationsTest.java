@@ -66,8 +66,7 @@ class ObjectOperationsTest {
     @Nested
     class Volumes {
 
-        private final VolumeOperations volumes =
-                new VolumeOperations(manager.access, manager.drivers, manager.taskAccess);
+        private final VolumeOperations volumes = new VolumeOperations(manager.access, manager.drivers);
 
         private VolumeSpec volume(String name, String driver, Map<String, String> options) {
             return VolumeSpec.newBuilder()
@@ -134,7 +133,7 @@ class ObjectOperationsTest {
 
         @Test
         void rejectsRemovalWhileInUse() {
-            manager.taskAccess.bindBroker((node, request, answers) -> null);
+            manager.access.bindBroker((node, request, answers) -> null);
             Volume data = volumes.create(volume("data", "", Map.of()));
             ServiceSpec.Builder web = spec("web").toBuilder();
             web.getTaskBuilder()

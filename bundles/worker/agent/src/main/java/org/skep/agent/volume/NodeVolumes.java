@@ -251,7 +251,7 @@ public record NodeVolumes(DriverRegistry drivers) {
 
     private void deleteStagingDirectory(RuntimeVolumes.Stored volume) {
         Optional<StagingDirectory> staging = volume.directory()
-                .map(StagingDirectory::new)
+                .map(StagingDirectory::forMove)
                 .filter(found -> drivers.hasLocalEngine() && Files.exists(found.path()));
         try {
             if (staging.isPresent()) {

@@ -54,7 +54,7 @@ public record RestoreJournal(Path stateDir) {
 
     private static void rollBack(Path file) {
         try {
-            new RestoreStaging(Path.of(Files.readString(file))).rollBack();
+            StagingDirectory.forRestore(Path.of(Files.readString(file))).rollBack();
             DurableFile.delete(file);
         } catch (IOException e) {
             LOG.error(

@@ -16,8 +16,8 @@ class StagingDirectoryTest {
     Path root;
 
     private StagingDirectory staging() throws IOException {
-        StagingDirectory staging = new StagingDirectory(Files.createDirectory(root.resolve("_data")));
-        staging.reset(0);
+        StagingDirectory staging = StagingDirectory.forMove(Files.createDirectory(root.resolve("_data")));
+        staging.reset("the volume", 0);
         return staging;
     }
 

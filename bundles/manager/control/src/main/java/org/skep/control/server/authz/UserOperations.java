@@ -20,7 +20,6 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeFanOut;
 import org.skep.control.server.cluster.ClusterOperations;
-import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.pki.UserCertificates;
 import org.skep.protocol.AccessFiles;
 import org.skep.protocol.Cluster;
@@ -41,8 +40,7 @@ import org.skep.store.View;
 
 /** Serves the Control API call that changes swarm users, and distributes the change to the nodes. */
 @Component
-public record UserOperations(ManagerStore store, TaskAccessOperations taskAccess, Clock clock)
-        implements ControlMethods {
+public record UserOperations(ManagerStore store, Clock clock) implements ControlMethods {
 
     /**
      * Limits the size of all users and keys, because they are part of the cluster object and are sent to every node in
@@ -53,8 +51,8 @@ public record UserOperations(ManagerStore store, TaskAccessOperations taskAccess
     private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(10);
 
     @Activate
-    public UserOperations(@Reference ManagerStore store, @Reference TaskAccessOperations taskAccess) {
-        this(store, taskAccess, Clock.systemUTC());
+    public UserOperations(@Reference ManagerStore store) {
+        this(store, Clock.systemUTC());
     }
 
     @Override
@@ -166,7 +164,7 @@ public record UserOperations(ManagerStore store, TaskAccessOperations taskAccess
                 .build();
         try {
             new NodeFanOut<List<String>>(
-                            taskAccess.broker(),
+                            store.broker(),
                             request,
                             (node, response) -> warnings(node, response.getAccess(), userName),
                             reason -> List.of(pendingWarning(reason)))

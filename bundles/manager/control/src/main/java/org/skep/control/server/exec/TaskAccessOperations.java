@@ -1,7 +1,6 @@
 package org.skep.control.server.exec;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -11,16 +10,13 @@ import java.util.OptionalInt;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
-import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.TaskAccess;
 import org.skep.control.access.Permission;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
+import org.skep.control.server.NodeFanOut;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.authz.HostAccessPolicy;
 import org.skep.control.server.event.EventRecorder;
@@ -29,6 +25,7 @@ import org.skep.control.server.network.NetworkConnectivityCheck;
 import org.skep.control.server.service.TaskOperations;
 import org.skep.control.server.service.TaskOrder;
 import org.skep.protocol.Names;
+import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
@@ -48,7 +45,6 @@ import org.skep.protocol.reach.UsageQuestion;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.session.MessageSink;
-import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.View;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +61,6 @@ public final class TaskAccessOperations implements ControlMethods {
     private final ManagerStore store;
     private final EventRecorder events;
     private final Duration usageTimeout;
-    private volatile NodeRequestBroker broker;
 
     @Activate
     public TaskAccessOperations(@Reference ManagerStore store, @Reference EventRecorder events) {
@@ -78,20 +73,6 @@ public final class TaskAccessOperations implements ControlMethods {
         this.usageTimeout = usageTimeout;
     }
 
-    @Reference(
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policy = ReferencePolicy.DYNAMIC,
-            policyOption = ReferencePolicyOption.GREEDY)
-    public void bindBroker(NodeRequestBroker service) {
-        broker = service;
-    }
-
-    void unbindBroker(NodeRequestBroker service) {
-        if (broker == service) {
-            broker = null;
-        }
-    }
-
     @Override
     public void register(MethodBindings api) {
         api.addUnary(ControlGrpc.getGetUsageMethod(), call -> UsageList.newBuilder()
@@ -100,7 +81,7 @@ public final class TaskAccessOperations implements ControlMethods {
         api.addUnary(ControlGrpc.getGetProcessesMethod(), call -> processes(call.getTaskId(), call.getOptions()));
         api.addList(
                 ControlGrpc.getCheckNetworkMethod(),
-                call -> new NetworkConnectivityCheck(store.view(), broker()).run(call.getReference()),
+                call -> new NetworkConnectivityCheck(store.view(), store.broker()).run(call.getReference()),
                 part -> NetworkPathList.newBuilder().addAllPaths(part).build());
     }
 
@@ -111,16 +92,7 @@ public final class TaskAccessOperations implements ControlMethods {
             CallAuthorization.current()
                     .ifPresent(call -> call.check(view).require(Permission.EXEC, () -> "passing options to ps"));
         }
-        return new TaskProcessQuery(findRunningTask(view, task)).run(view, broker(), options);
-    }
-
-    public NodeRequestBroker broker() {
-        NodeRequestBroker present = broker;
-        if (present == null) {
-            throw SkepException.state(
-                    ErrorCodes.NO_LEADER, "cannot send requests to nodes: the swarm has no leader", "try again");
-        }
-        return present;
+        return new TaskProcessQuery(findRunningTask(view, task)).run(view, store.broker(), options);
     }
 
     public int exec(ExecStart start, Requester by, TaskAccess.Console console) throws InterruptedException {
@@ -131,7 +103,8 @@ public final class TaskAccessOperations implements ControlMethods {
         CallAuthorization.current().ifPresent(call -> new HostAccessPolicy(view).checkTask(call.check(view), task));
         ExecStart command = start.toBuilder().setTaskId(task.getId()).build();
         Inbox<FromNode> responses = new Inbox<>();
-        MessageSink<ToNode> nodeRequests = broker().ask(
+        MessageSink<ToNode> nodeRequests = store.broker()
+                .ask(
                         task.getNodeId(),
                         ReachRequest.newBuilder().setExec(command).build(),
                         responses);
@@ -214,40 +187,22 @@ public final class TaskAccessOperations implements ControlMethods {
                             task.getNodeId(), node -> UsageQuestion.newBuilder())
                     .addTaskIds(id));
         }
-        NodeRequestBroker present = broker();
-        Map<Inbox<FromNode>, MessageSink<ToNode>> pending = new LinkedHashMap<>();
-        requests.forEach((node, nodeRequest) -> {
-            Inbox<FromNode> responses = new Inbox<>();
-            ReachRequest request =
-                    ReachRequest.newBuilder().setUsage(nodeRequest).build();
-            pending.put(responses, present.ask(node, request, responses));
-        });
-        try {
-            return collectUsage(pending.keySet());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw SkepException.state(ErrorCodes.NO_LEADER, "this manager can no longer send requests to nodes", "");
-        } finally {
-            pending.forEach((responses, node) -> {
-                node.end();
-                responses.close();
-            });
-        }
-    }
-
-    private List<Usage> collectUsage(Iterable<Inbox<FromNode>> pending) throws InterruptedException {
-        List<Usage> all = new ArrayList<>();
-        long deadline = System.nanoTime() + usageTimeout.toNanos();
-        for (Inbox<FromNode> responses : pending) {
-            try {
-                Duration remaining = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
-                responses
-                        .next(remaining)
-                        .ifPresent(answer -> all.addAll(answer.getUsage().getTasksList()));
-            } catch (SkepException e) {
-                LOG.debug("A node did not report the resource usage of its tasks: {}", e.getMessage());
-            }
-        }
-        return all;
+        List<Node> nodes = requests.keySet().stream()
+                .flatMap(id -> view.nodes().get(id).stream())
+                .toList();
+        Map<String, List<Usage>> responses = new NodeFanOut<List<Usage>>(
+                        store.broker(),
+                        (Node node) -> ReachRequest.newBuilder()
+                                .setUsage(requests.get(node.getId()))
+                                .build(),
+                        (node, response) -> response.getUsage().getTasksList(),
+                        problem -> {
+                            LOG.debug("A node did not report the resource usage of its tasks: {}", problem);
+                            return List.of();
+                        })
+                .sendAtOnce(nodes, usageTimeout);
+        return nodes.stream()
+                .flatMap(node -> responses.get(node.getId()).stream())
+                .toList();
     }
 }

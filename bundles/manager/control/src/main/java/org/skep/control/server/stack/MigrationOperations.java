@@ -12,7 +12,6 @@ import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeFanOut;
-import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -32,16 +31,11 @@ import org.skep.store.View;
 
 /** Serves the Control API calls of {@code swarm migrate}. */
 @Component
-public record MigrationOperations(ManagerStore store, TaskAccessOperations taskAccess, StackOperations stacks)
-        implements ControlMethods {
+public record MigrationOperations(ManagerStore store, StackOperations stacks) implements ControlMethods {
 
     @Activate
-    public MigrationOperations(
-            @Reference ManagerStore store,
-            @Reference TaskAccessOperations taskAccess,
-            @Reference StackOperations stacks) {
+    public MigrationOperations(@Reference ManagerStore store, @Reference StackOperations stacks) {
         this.store = store;
-        this.taskAccess = taskAccess;
         this.stacks = stacks;
     }
 
@@ -90,7 +84,7 @@ public record MigrationOperations(ManagerStore store, TaskAccessOperations taskA
                         .addAllNames(volumes.stream().map(Names::of).toList()))
                 .build();
         NodeFanOut<List<String>> fanOut = new NodeFanOut<>(
-                taskAccess.broker(),
+                store.broker(),
                 request,
                 (node, response) -> describeHiddenVolumes(node, response.getVolumeReport()),
                 failure -> List.of("cannot check volumes: " + failure));
@@ -133,7 +127,7 @@ public record MigrationOperations(ManagerStore store, TaskAccessOperations taskA
                 .setEngineQuery(EngineQuery.newBuilder().setKind(kind))
                 .build();
         NodeFanOut<EngineReport> fanOut = new NodeFanOut<>(
-                taskAccess.broker(),
+                store.broker(),
                 request,
                 (node, response) -> {
                     EngineReport report = response.getEngineReport();

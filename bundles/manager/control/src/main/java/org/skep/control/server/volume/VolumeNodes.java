@@ -4,14 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.server.NodeCall;
 import org.skep.control.server.NodeFanOut;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
@@ -21,8 +17,6 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
-import org.skep.protocol.reach.ToNode;
-import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeQuery;
@@ -36,9 +30,6 @@ import org.skep.store.View;
  * @param whileWaiting runs at least every second during a request
  */
 public record VolumeNodes(NodeRequestBroker broker, Work whileWaiting) {
-    /** The code of a request that failed because a connection to the node was missing or lost. */
-    public static final String UNREACHABLE = "NODE_UNREACHABLE";
-
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** Measuring, deleting or flushing a large volume takes minutes. A lost node fails its requests much sooner. */
@@ -49,6 +40,11 @@ public record VolumeNodes(NodeRequestBroker broker, Work whileWaiting) {
 
     public interface Work {
         void run() throws InterruptedException;
+    }
+
+    public interface Poll<T> {
+        /** @return empty after the timeout */
+        Optional<T> poll(Duration timeout) throws InterruptedException;
     }
 
     static boolean supportsRequests(Node node) {
@@ -100,46 +96,24 @@ public record VolumeNodes(NodeRequestBroker broker, Work whileWaiting) {
     }
 
     public FromNode ask(Node node, ReachRequest.Builder request) throws InterruptedException {
-        CompletableFuture<FromNode> response = new CompletableFuture<>();
-        MessageSink<ToNode> toNode = broker.ask(node.getId(), request.build(), new Responses(node, response) {
-            @Override
-            public CompletionStage<Void> take(FromNode message) {
-                if (message.hasProblem()) {
-                    fail(failure(node, message.getProblem().getMessage()));
-                } else {
-                    response.complete(message);
-                }
-                return CompletableFuture.completedStage(null);
-            }
-        });
-        try {
-            return await(node, response, () -> 0);
-        } finally {
-            toNode.end();
+        try (NodeCall call = NodeCall.start(broker, node, request.build())) {
+            return await(node, call::await, () -> 0);
         }
     }
 
     /** @param progress the timeout starts again whenever this value changes */
-    public <T> T await(Node node, CompletableFuture<T> result, LongSupplier progress) throws InterruptedException {
+    public <T> T await(Node node, Poll<T> result, LongSupplier progress) throws InterruptedException {
         long lastProgress = progress.getAsLong();
         long idleSince = System.nanoTime();
         while (System.nanoTime() - idleSince < IDLE_TIMEOUT.toNanos()) {
             whileWaiting.run();
-            try {
-                return result.get(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (ExecutionException e) {
-                throw e.getCause() instanceof SkepException known
-                        ? known
-                        : SkepException.state(
-                                UNREACHABLE,
-                                "node " + Names.of(node) + ": the request failed: "
-                                        + e.getCause().getMessage(),
-                                "");
-            } catch (TimeoutException e) {
-                if (progress.getAsLong() != lastProgress) {
-                    lastProgress = progress.getAsLong();
-                    idleSince = System.nanoTime();
-                }
+            Optional<T> response = result.poll(POLL_INTERVAL);
+            if (response.isPresent()) {
+                return response.get();
+            }
+            if (progress.getAsLong() != lastProgress) {
+                lastProgress = progress.getAsLong();
+                idleSince = System.nanoTime();
             }
         }
         throw failure(node, "the request timed out");
@@ -153,27 +127,6 @@ public record VolumeNodes(NodeRequestBroker broker, Work whileWaiting) {
 
     public static SkepException failure(Node node, String problem) {
         return SkepException.state("VOLUME_FAILED", "node " + Names.of(node) + ": " + problem, "");
-    }
-
-    /** Fails a result if the node's responses end before the result is complete. */
-    private abstract static class Responses implements MessageSink<FromNode> {
-        private final Node node;
-        private final CompletableFuture<?> result;
-
-        Responses(Node node, CompletableFuture<?> result) {
-            this.node = node;
-            this.result = result;
-        }
-
-        @Override
-        public void end() {
-            fail(failure(node, "the request was interrupted"));
-        }
-
-        @Override
-        public void fail(RuntimeException cause) {
-            result.completeExceptionally(cause);
-        }
     }
 
     /** Returns the report of a node that has the current data; empty if no such node is ready. */

@@ -18,7 +18,6 @@ import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.RandomNames;
-import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.validation.SpecLimits;
 import org.skep.protocol.Annotations;
@@ -58,16 +57,11 @@ public final class VolumeOperations implements ControlMethods {
 
     private final ManagerStore store;
     private final ManagerDriverRegistry drivers;
-    private final TaskAccessOperations taskAccess;
 
     @Activate
-    public VolumeOperations(
-            @Reference ManagerStore store,
-            @Reference ManagerDriverRegistry drivers,
-            @Reference TaskAccessOperations taskAccess) {
+    public VolumeOperations(@Reference ManagerStore store, @Reference ManagerDriverRegistry drivers) {
         this.store = store;
         this.drivers = drivers;
-        this.taskAccess = taskAccess;
     }
 
     @Override
@@ -124,7 +118,7 @@ public final class VolumeOperations implements ControlMethods {
         // Measuring a large volume may time out, so the first query only finds the copies.
         for (boolean measure : List.of(false, true)) {
             Map<String, VolumeReport> reports = VolumeNodes.queryAll(
-                    taskAccess.broker(), nodes, query.setMeasure(measure).build());
+                    store.broker(), nodes, query.setMeasure(measure).build());
             volumes = volumes.stream()
                     .map(volume -> new FoundCopies(view, Names.of(volume), reports).describe(volume))
                     .toList();
@@ -205,7 +199,7 @@ public final class VolumeOperations implements ControlMethods {
 
     public Volume update(UpdateVolumeRequest request) {
         Volume volume = get(request.getReference());
-        new VolumeUpdater(store, taskAccess).update(volume, request);
+        new VolumeUpdater(store).update(volume, request);
         return get(volume.getId());
     }
 
@@ -220,7 +214,7 @@ public final class VolumeOperations implements ControlMethods {
         store.requireLeader();
         VolumeLease.requireIdle(volume);
         checkUnused(view, volume);
-        List<String> warnings = new VolumeDataRemover(volume, view).delete(taskAccess.broker(), request);
+        List<String> warnings = new VolumeDataRemover(volume, view).delete(store.broker(), request);
         store.update(tx -> {
             tx.volumes().get(volume.getId()).ifPresent(VolumeLease::requireIdle);
             checkUnused(tx, volume);

@@ -5,7 +5,6 @@ import org.skep.api.SkepException;
 import org.skep.control.server.ControlErrors;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.ManagerStore;
-import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -22,7 +21,7 @@ import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
 
 /** Applies {@code volume update}. */
-record VolumeUpdater(ManagerStore store, TaskAccessOperations taskAccess) {
+record VolumeUpdater(ManagerStore store) {
     void update(Volume volume, UpdateVolumeRequest request) {
         VolumeMoveValidator.requireTracked(volume);
         if (request.getRelocate() == RelocatePolicy.UNRECOGNIZED) {
@@ -71,7 +70,7 @@ record VolumeUpdater(ManagerStore store, TaskAccessOperations taskAccess) {
         // An empty transaction authorizes the call, because the lease writes to the store directly.
         store.update(tx -> null);
         try (VolumeLease lease = VolumeLease.acquire(store.awaitStore(), volume.getId(), "update")) {
-            VolumeNodes nodes = new VolumeNodes(taskAccess.broker(), lease::keepAlive);
+            VolumeNodes nodes = new VolumeNodes(store.broker(), lease::keepAlive);
             if (!nodes.query(node, name, false).getHasContent()) {
                 throw SkepException.state(
                         "VOLUME_UNCHANGED",

@@ -40,7 +40,7 @@ class BackupOperationsTest {
     private final BackupOperations backups = new BackupOperations(
             manager.access,
             networks,
-            new VolumeOperations(manager.access, manager.drivers, manager.taskAccess),
+            new VolumeOperations(manager.access, manager.drivers),
             new PlacementStrategyRegistry(),
             manager.drivers);
 

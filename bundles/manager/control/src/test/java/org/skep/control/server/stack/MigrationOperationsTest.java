@@ -49,10 +49,10 @@ class MigrationOperationsTest {
     private final StackOperations stacks = new StackOperations(
             manager.access,
             new NetworkOperations(manager.access, manager.drivers),
-            new VolumeOperations(manager.access, manager.drivers, manager.taskAccess),
+            new VolumeOperations(manager.access, manager.drivers),
             new PlacementStrategyRegistry(),
             manager.drivers);
-    private final MigrationOperations migrations = new MigrationOperations(manager.access, manager.taskAccess, stacks);
+    private final MigrationOperations migrations = new MigrationOperations(manager.access, stacks);
 
     @BeforeEach
     void createCluster() {

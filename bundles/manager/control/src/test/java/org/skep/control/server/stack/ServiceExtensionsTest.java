@@ -49,7 +49,7 @@ class ServiceExtensionsTest {
     private final StackOperations stacks = new StackOperations(
             manager.access,
             new NetworkOperations(manager.access, manager.drivers),
-            new VolumeOperations(manager.access, manager.drivers, manager.taskAccess),
+            new VolumeOperations(manager.access, manager.drivers),
             new PlacementStrategyRegistry(),
             manager.drivers,
             extensions);

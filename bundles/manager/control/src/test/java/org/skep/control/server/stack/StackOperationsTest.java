@@ -51,7 +51,7 @@ class StackOperationsTest {
     private final StackOperations stacks = new StackOperations(
             manager.access,
             new NetworkOperations(manager.access, manager.drivers),
-            new VolumeOperations(manager.access, manager.drivers, manager.taskAccess),
+            new VolumeOperations(manager.access, manager.drivers),
             new PlacementStrategyRegistry(),
             manager.drivers);
 

@@ -36,7 +36,7 @@ import org.skep.protocol.session.NodeRequestBroker;
 class VolumeRemovalTest {
 
     private final ManagerFixture manager = ManagerFixture.leading();
-    private final VolumeOperations volumes = new VolumeOperations(manager.access, manager.drivers, manager.taskAccess);
+    private final VolumeOperations volumes = new VolumeOperations(manager.access, manager.drivers);
     private final Nodes nodes = new Nodes();
 
     /** Nodes that respond immediately or are unreachable. */
@@ -77,7 +77,7 @@ class VolumeRemovalTest {
 
     @BeforeEach
     void swarm() {
-        manager.taskAccess.bindBroker(nodes);
+        manager.access.bindBroker(nodes);
         manager.givenNode("n1", "alpha");
         manager.givenNode("n2", "beta");
         manager.store.write(tx -> tx.create(Volume.newBuilder()
