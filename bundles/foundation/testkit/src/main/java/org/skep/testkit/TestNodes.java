@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.skep.api.runtime.TaskUsage;
-import org.skep.control.server.ControlErrors;
+import org.skep.control.support.ControlErrors;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;

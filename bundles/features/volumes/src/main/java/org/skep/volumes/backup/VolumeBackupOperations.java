@@ -13,7 +13,6 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.access.Permission;
 import org.skep.control.server.ControlMethods;
-import org.skep.control.server.ErrorValues;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeCall;
@@ -21,7 +20,8 @@ import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.volume.BackupPolicyValidator;
 import org.skep.control.server.volume.BackupTargets;
-import org.skep.control.server.volume.VolumeOperations;
+import org.skep.control.support.ErrorValues;
+import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -87,7 +87,7 @@ public final class VolumeBackupOperations implements ControlMethods {
 
     public void setPolicy(VolumeBackupRequest request) {
         store.update(tx -> {
-            Volume volume = find(tx, request.getReference());
+            Volume volume = ReferenceResolver.volume(tx, request.getReference());
             VolumeSpec.Builder spec = volume.getSpec().toBuilder().clearBackup();
             if (request.hasPolicy()) {
                 BackupPolicyValidator.check(tx, volume, request.getPolicy());
@@ -100,7 +100,7 @@ public final class VolumeBackupOperations implements ControlMethods {
 
     public VolumeBackupRun backUp(String reference, VolumeBackupPolicy requested) {
         return store.update(tx -> {
-            Volume volume = find(tx, reference);
+            Volume volume = ReferenceResolver.volume(tx, reference);
             VolumeBackupPolicy policy = requested.toBuilder()
                     .setTarget(targetName(volume, requested.getTarget()))
                     .build();
@@ -116,7 +116,7 @@ public final class VolumeBackupOperations implements ControlMethods {
 
     public VolumeBackupRun restore(String reference, SnapshotSelection requested) {
         return store.update(tx -> {
-            Volume volume = find(tx, reference);
+            Volume volume = ReferenceResolver.volume(tx, reference);
             BackupPolicyValidator.requireTracked(volume);
             SnapshotSelection.Builder selection = withDefaults(tx, volume, requested);
             BackupNodes nodes = new BackupNodes(tx);
@@ -136,7 +136,7 @@ public final class VolumeBackupOperations implements ControlMethods {
             throw SkepException.user("INVALID_ARGUMENT", "the request must have the full IDs of snapshots", "");
         }
         return store.update(tx -> {
-            Volume volume = find(tx, reference);
+            Volume volume = ReferenceResolver.volume(tx, reference);
             SnapshotSelection.Builder repository = withDefaults(tx, volume, requested.getRepository());
             repository.setNode(readingNode(tx, volume, repository.getNode()).getId());
             return queue(
@@ -148,7 +148,7 @@ public final class VolumeBackupOperations implements ControlMethods {
 
     void cancel(String reference) {
         store.update(tx -> {
-            Volume volume = find(tx, reference);
+            Volume volume = ReferenceResolver.volume(tx, reference);
             VolumeBackupRun run = BackupRuns.active(volume)
                     .orElseThrow(() -> SkepException.state(
                             "NO_BACKUP_RUNNING",
@@ -169,7 +169,7 @@ public final class VolumeBackupOperations implements ControlMethods {
             CallAuthorization.current().ifPresent(call -> call.check(view)
                     .require(Permission.MANAGE_VOLUMES, () -> "choosing the target or the node"));
         }
-        Volume volume = find(view, reference);
+        Volume volume = ReferenceResolver.volume(view, reference);
         SnapshotSelection.Builder selection = withDefaults(view, volume, requested);
         Node node = readingNode(view, volume, requested.getNode());
         VolumeBackupStep.Builder step = VolumeBackupStep.newBuilder()
@@ -249,9 +249,5 @@ public final class VolumeBackupOperations implements ControlMethods {
                 .filter(name -> !name.isEmpty())
                 .findFirst()
                 .orElseThrow(() -> BackupPolicyValidator.noTarget(volume));
-    }
-
-    private static Volume find(View view, String reference) {
-        return VolumeOperations.find(view, reference);
     }
 }

@@ -12,7 +12,7 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.node.NodeOperations;
 import org.skep.control.server.volume.VolumeMoveValidator;
-import org.skep.control.server.volume.VolumeOperations;
+import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Ids;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -49,7 +49,7 @@ public final class VolumeMoveOperations implements ControlMethods {
     /** Queues a move, and returns the volumes that move. */
     public List<Volume> move(String reference, String node) {
         return store.update(tx -> {
-            Volume volume = VolumeOperations.find(tx, reference);
+            Volume volume = ReferenceResolver.volume(tx, reference);
             List<Volume> group = queue(tx, volume, NodeOperations.findByNameOrId(tx, node));
             group.forEach(tx::update);
             return group;

@@ -14,7 +14,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.agent.request.NodeRequestProvider;
 import org.skep.agent.request.NodeRequestTask;
-import org.skep.agent.volume.VolumeDirectories;
+import org.skep.agent.request.VolumeDirectories;
 import org.skep.api.node.NodeConfig;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;

@@ -1,14 +1,18 @@
 package org.skep.control.server;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.protocol.Names;
+import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.UpdateConfig.FailureAction;
+import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.store.View;
 
@@ -16,6 +20,8 @@ import org.skep.store.View;
 public final class InUseCheck {
 
     private static final int MAX_NAMES_SHOWN = 5;
+
+    private static final Set<UpdateState> MAY_FAIL = Set.of(UpdateState.UPDATING, UpdateState.PAUSED);
 
     private InUseCheck() {}
 
@@ -63,9 +69,7 @@ public final class InUseCheck {
      */
     public static void checkRollbackTargets(String noun, String name, View view, Predicate<ServiceSpec> uses) {
         List<String> services = view.services().all().stream()
-                .filter(service -> ServiceSpecUpdater.automaticRollbackTarget(service)
-                        .filter(uses)
-                        .isPresent())
+                .filter(service -> automaticRollbackTarget(service).filter(uses).isPresent())
                 .map(Names::of)
                 .sorted()
                 .toList();
@@ -100,5 +104,14 @@ public final class InUseCheck {
                 ErrorCodes.IN_USE,
                 noun + " " + name + " is in use by " + dependentKinds + " " + formatNames(names),
                 "remove the objects that use it first");
+    }
+
+    /** Returns the specification that is restored automatically if the current update fails. */
+    public static Optional<ServiceSpec> automaticRollbackTarget(Service service) {
+        return Optional.of(service)
+                .filter(updated -> updated.hasPreviousSpec()
+                        && MAY_FAIL.contains(updated.getUpdateStatus().getState())
+                        && updated.getSpec().getUpdate().getFailureAction() == FailureAction.ROLLBACK)
+                .map(Service::getPreviousSpec);
     }
 }

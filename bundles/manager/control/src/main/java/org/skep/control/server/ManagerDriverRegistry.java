@@ -12,8 +12,9 @@ import org.skep.api.SkepException;
 import org.skep.api.network.HostNetworking;
 import org.skep.api.network.NetworkDriver;
 import org.skep.api.volume.VolumeDriver;
-import org.skep.control.server.volume.VolumeOperations;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Driver;
+import org.skep.protocol.VolumeLocations;
 
 /** Tracks the volume and network drivers of this node by name. */
 @Component(service = ManagerDriverRegistry.class)
@@ -71,7 +72,7 @@ public final class ManagerDriverRegistry {
         VolumeDriver driver;
         synchronized (volumeDrivers) {
             driver = volumeDrivers.get(
-                    requested.getName().isEmpty() ? VolumeOperations.DEFAULT_DRIVER : requested.getName());
+                    requested.getName().isEmpty() ? VolumeLocations.LOCAL_DRIVER : requested.getName());
         }
         if (driver != null) {
             driver.validate(requested.getOptionsMap());

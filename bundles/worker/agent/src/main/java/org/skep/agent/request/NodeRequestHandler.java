@@ -12,8 +12,6 @@ import org.skep.agent.InterruptibleWork;
 import org.skep.agent.task.ControllerHandle;
 import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.task.TaskManager;
-import org.skep.agent.volume.VolumeDirectories;
-import org.skep.agent.volume.VolumeReporter;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.protocol.TaskState;

@@ -1,7 +1,6 @@
 package org.skep.agent.request;
 
 import java.util.concurrent.ExecutorService;
-import org.skep.agent.volume.VolumeDirectories;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.session.WorkerSession;
 

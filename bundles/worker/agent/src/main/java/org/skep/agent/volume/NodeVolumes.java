@@ -129,7 +129,7 @@ public record NodeVolumes(DriverRegistry drivers) {
                 && (drivers.hasLocalEngine() || inStateDirectory(name).equals(Optional.of(directory)));
     }
 
-    void setOutdated(String name, boolean outdated) throws InterruptedException {
+    public void setOutdated(String name, boolean outdated) throws InterruptedException {
         withMarker(name, describe(name), file -> file.setOutdated(outdated));
     }
 

@@ -9,8 +9,7 @@ import java.util.stream.Stream;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
-import org.skep.control.server.ErrorValues;
-import org.skep.control.server.volume.VolumeOperations;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
@@ -25,6 +24,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.Constraint;
 import org.skep.store.View;
 import org.skep.store.volume.VolumeUse;
@@ -170,7 +170,7 @@ public record HostAccessPolicy(View view) {
     }
 
     static boolean isHostVolume(Driver driver) {
-        if (!driver.getName().isEmpty() && !driver.getName().equals(VolumeOperations.DEFAULT_DRIVER)) {
+        if (!driver.getName().isEmpty() && !driver.getName().equals(VolumeLocations.LOCAL_DRIVER)) {
             // The options of a plug-in can name a host directory or a command, and Skep cannot check them.
             return !driver.getName().equals(NFS_DRIVER) && driver.getOptionsCount() > 0;
         }
@@ -241,7 +241,7 @@ public record HostAccessPolicy(View view) {
     }
 
     /** Checks that the caller may read or change the volume's data and settings. The volume need not exist. */
-    void checkVolumeUse(Principal caller, String name) {
+    public void checkVolumeUse(Principal caller, String name) {
         findPrivilegedUser(List.of(VolumeNamePattern.exactly(name)))
                 .ifPresent(service -> caller.require(
                         Permission.HOST_ACCESS,
@@ -261,7 +261,7 @@ public record HostAccessPolicy(View view) {
      * Checks that the caller may create the volume. Call this method and {@link #checkNetwork} only if the swarm
      * restricts operators.
      */
-    static void checkVolume(Principal caller, String name, Driver driver) {
+    public static void checkVolume(Principal caller, String name, Driver driver) {
         if (isHostVolume(driver)) {
             caller.require(
                     Permission.HOST_ACCESS,
@@ -269,7 +269,7 @@ public record HostAccessPolicy(View view) {
         }
     }
 
-    static void checkNetwork(Principal caller, String name, String driver) {
+    public static void checkNetwork(Principal caller, String name, String driver) {
         if (isHostNetwork(driver)) {
             caller.require(
                     Permission.HOST_ACCESS,

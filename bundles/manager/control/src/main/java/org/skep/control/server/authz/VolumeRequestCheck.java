@@ -7,7 +7,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
-import org.skep.control.server.volume.VolumeOperations;
+import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.RemoveVolumeRequest;
@@ -30,7 +30,7 @@ record VolumeRequestCheck(View view, Principal caller) {
         if (field == null || caller.has(Permission.HOST_ACCESS) || !policy.restrictsOperators()) {
             return;
         }
-        Volume volume = VolumeOperations.find(view, (String) request.getField(field));
+        Volume volume = ReferenceResolver.volume(view, (String) request.getField(field));
         String name = Names.of(volume);
         if (request instanceof RemoveVolumeRequest) {
             // A prune skips a volume that is in use, but fails for any other error.

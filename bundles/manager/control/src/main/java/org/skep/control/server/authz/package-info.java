@@ -1,4 +1,4 @@
-/** Manages swarm users and authorizes Control API calls. */
+/** Authorizes Control API calls. */
 @Version("0.1.0")
 @Export(attribute = "x-internal:=true")
 package org.skep.control.server.authz;

@@ -2,10 +2,10 @@ package org.skep.control.server.cluster;
 
 import java.util.List;
 import org.skep.api.SkepException;
-import org.skep.control.server.ControlErrors;
-import org.skep.control.server.ErrorValues;
-import org.skep.control.server.ReferenceResolver;
 import org.skep.control.server.validation.NameValidator;
+import org.skep.control.support.ControlErrors;
+import org.skep.control.support.ErrorValues;
+import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.plugin.SwarmPlugin;
 
 /** Validates a new or updated plug-in against the installed plug-ins. */

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.skep.control.server.ReferenceResolver;
+import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.control.Content;
@@ -20,12 +20,12 @@ import org.skep.store.View;
 public record ContentReader<T extends Message>(ContentKind<T> kind, View view) {
 
     /** Resolves a reference to the first version. */
-    StoredContent find(String reference) {
+    public StoredContent find(String reference) {
         return ReferenceResolver.resolve(kind.noun(), reference, firstVersions(), StoredContent::name);
     }
 
     /** Returns the version with this ID, if that version is retained. */
-    Optional<StoredContent> version(String id) {
+    public Optional<StoredContent> version(String id) {
         return kind.table()
                 .apply(view)
                 .get(id)
@@ -34,7 +34,7 @@ public record ContentReader<T extends Message>(ContentKind<T> kind, View view) {
     }
 
     /** Returns the retained versions, newest first. */
-    List<StoredContent> versions(StoredContent first) {
+    public List<StoredContent> versions(StoredContent first) {
         return Stream.concat(
                         Stream.of(first).filter(content -> !content.data().isEmpty()),
                         kind.table().apply(view).withIdPrefix(first.versionIdPrefix()).stream()
@@ -47,7 +47,7 @@ public record ContentReader<T extends Message>(ContentKind<T> kind, View view) {
         return versions(first).get(0);
     }
 
-    List<T> list() {
+    public List<T> list() {
         return firstVersions().all().stream()
                 .sorted(Comparator.comparing(StoredContent::name))
                 .map(this::toUserView)
@@ -58,13 +58,13 @@ public record ContentReader<T extends Message>(ContentKind<T> kind, View view) {
      * Combines the name and labels of the first version with the data of the newest version. Omits the data of a
      * secret.
      */
-    T toUserView(StoredContent first) {
+    public T toUserView(StoredContent first) {
         StoredContent newest = newest(first);
         StoredContent merged = newest.number() == 1 ? first : first.mergedWith(newest);
         return kind.write().apply(kind.readable() ? merged : merged.withData(ByteString.EMPTY));
     }
 
-    List<Content> history(StoredContent first) {
+    public List<Content> history(StoredContent first) {
         return versions(first).stream().map(this::toHistoryEntry).toList();
     }
 
@@ -78,12 +78,12 @@ public record ContentReader<T extends Message>(ContentKind<T> kind, View view) {
                 .build();
     }
 
-    private List<String> servicesUsing(StoredContent version) {
+    public List<String> servicesUsing(StoredContent version) {
         return servicesUsing(versionId -> versionId.equals(version.id()));
     }
 
     /** Returns the names of the services that use a version with a matching ID. */
-    List<String> servicesUsing(Predicate<String> versionId) {
+    public List<String> servicesUsing(Predicate<String> versionId) {
         return view.services().all().stream()
                 .filter(service -> Stream.of(service.getSpec(), service.getRetainedSpec())
                         .flatMap(spec -> referencedVersionIds(spec.getTask()))

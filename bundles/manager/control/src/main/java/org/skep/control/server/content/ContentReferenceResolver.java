@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
-import org.skep.control.server.ErrorValues;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.FileTarget;
 import org.skep.protocol.Mount;

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
-import org.skep.control.server.ErrorValues;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.validation.SpecLimits;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
 import org.skep.template.Template;
@@ -36,7 +36,7 @@ public final class ContentValidator {
         checkData(kind, annotations.getName(), data, templating);
     }
 
-    static void checkData(ContentKind<?> kind, String name, ByteString data, Driver templating) {
+    public static void checkData(ContentKind<?> kind, String name, ByteString data, Driver templating) {
         int bytes = data.size();
         if (bytes < 1 || bytes > kind.maxBytes()) {
             throw invalid(

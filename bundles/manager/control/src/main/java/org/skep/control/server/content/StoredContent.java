@@ -50,7 +50,7 @@ public record StoredContent(
     }
 
     /** Creates the next version. This object must be the newest version of {@code first}. */
-    StoredContent nextVersion(StoredContent first, StoredContent content, long rollbackTo) {
+    public StoredContent nextVersion(StoredContent first, StoredContent content, long rollbackTo) {
         long number = number() + 1;
         return new StoredContent(
                 first.versionIdPrefix() + number,
@@ -71,7 +71,7 @@ public record StoredContent(
         return new StoredContent(id, meta, annotations, other, templating, version, internal);
     }
 
-    StoredContent withLabels(Map<String, String> labels) {
+    public StoredContent withLabels(Map<String, String> labels) {
         Annotations other =
                 annotations.toBuilder().clearLabels().putAllLabels(labels).build();
         return new StoredContent(id, meta, other, data, templating, version, internal);

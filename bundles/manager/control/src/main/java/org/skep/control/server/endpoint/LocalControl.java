@@ -13,8 +13,6 @@ import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodDispatcher;
 import org.skep.control.server.authz.HostAccessPolicy;
-import org.skep.control.server.authz.LocalHostAccessGuard;
-import org.skep.control.server.authz.OlderLeaderCheck;
 import org.skep.control.server.cluster.ImageOperations;
 import org.skep.control.server.cluster.PluginOperations;
 import org.skep.control.server.cluster.UpgradeOperations;

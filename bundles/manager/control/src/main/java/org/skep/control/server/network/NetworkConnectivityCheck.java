@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.control.server.NodeFanOut;
-import org.skep.control.server.ReferenceResolver;
+import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;

@@ -5,10 +5,10 @@ import java.util.List;
 import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkOptions;
-import org.skep.control.server.ControlErrors;
-import org.skep.control.server.ErrorValues;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.validation.SpecLimits;
+import org.skep.control.support.ControlErrors;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.IPAMConfig;
 import org.skep.protocol.NetworkSpec;
 

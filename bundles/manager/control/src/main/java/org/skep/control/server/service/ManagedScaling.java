@@ -1,6 +1,7 @@
 package org.skep.control.server.service;
 
 import org.skep.api.SkepException;
+import org.skep.control.server.InUseCheck;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.protocol.ManagedReplicaCount;
 import org.skep.protocol.Names;
@@ -35,7 +36,7 @@ public final class ManagedScaling {
         ServiceSpec scaled = changed.getSpec();
         checkCount(tx, scaled);
         if (ServiceSpecUpdater.keepsUpdateRunning(service, scaled)
-                || ServiceSpecUpdater.automaticRollbackTarget(service).isPresent()) {
+                || InUseCheck.automaticRollbackTarget(service).isPresent()) {
             ServiceSpecUpdater.amend(changed, scaled);
         }
         tx.update(changed.build());

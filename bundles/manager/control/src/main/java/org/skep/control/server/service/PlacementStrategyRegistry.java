@@ -10,7 +10,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.SkepException;
 import org.skep.api.scheduling.PlacementStrategy;
-import org.skep.control.server.ErrorValues;
+import org.skep.control.support.ErrorValues;
 
 /** Tracks the placement strategies of this node. All nodes are expected to have the same strategies. */
 @Component(service = PlacementStrategyRegistry.class)

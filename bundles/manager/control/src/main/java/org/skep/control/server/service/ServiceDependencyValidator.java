@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
-import org.skep.control.server.ControlErrors;
+import org.skep.control.support.ControlErrors;
 import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;

@@ -1,13 +1,11 @@
 package org.skep.control.server.service;
 
-import java.util.Optional;
 import java.util.Set;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
-import org.skep.protocol.UpdateConfig.FailureAction;
 import org.skep.protocol.UpdateStatus.UpdateState;
 
 /**
@@ -17,7 +15,6 @@ import org.skep.protocol.UpdateStatus.UpdateState;
 public final class ServiceSpecUpdater {
 
     private static final Set<UpdateState> IN_PROGRESS = Set.of(UpdateState.UPDATING, UpdateState.ROLLBACK_STARTED);
-    private static final Set<UpdateState> MAY_FAIL = Set.of(UpdateState.UPDATING, UpdateState.PAUSED);
 
     private ServiceSpecUpdater() {}
 
@@ -63,15 +60,6 @@ public final class ServiceSpecUpdater {
         if (changed.hasPreviousSpec() && next.hasReplicated()) {
             changed.getPreviousSpecBuilder().setReplicated(next.getReplicated());
         }
-    }
-
-    /** Returns the specification that is restored automatically if the current update fails. */
-    public static Optional<ServiceSpec> automaticRollbackTarget(Service service) {
-        return Optional.of(service)
-                .filter(updated -> updated.hasPreviousSpec()
-                        && MAY_FAIL.contains(updated.getUpdateStatus().getState())
-                        && updated.getSpec().getUpdate().getFailureAction() == FailureAction.ROLLBACK)
-                .map(Service::getPreviousSpec);
     }
 
     /** Whether the tasks must be replaced. The specification version changes only in that case. */

@@ -2,11 +2,11 @@ package org.skep.control.server.stack;
 
 import com.google.protobuf.ByteString;
 import org.skep.api.SkepException;
-import org.skep.control.server.ControlErrors;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentValidator;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.validation.ServiceValidator;
+import org.skep.control.support.ControlErrors;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
 import org.skep.protocol.NetworkSpec;

@@ -4,7 +4,7 @@ import com.google.protobuf.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
-import org.skep.control.server.ErrorValues;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.HealthConfig;
 

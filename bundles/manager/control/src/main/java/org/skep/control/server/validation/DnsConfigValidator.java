@@ -3,7 +3,7 @@ package org.skep.control.server.validation;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
-import org.skep.control.server.ErrorValues;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ContainerSpec.DNSConfig;
 

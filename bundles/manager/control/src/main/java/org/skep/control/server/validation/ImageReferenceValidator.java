@@ -2,7 +2,7 @@ package org.skep.control.server.validation;
 
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
-import org.skep.control.server.ErrorValues;
+import org.skep.control.support.ErrorValues;
 
 /** Validates image references: {@code [DOMAIN/]PATH[:TAG][@DIGEST]}. */
 final class ImageReferenceValidator {

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
-import org.skep.control.server.ErrorValues;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ContainerSpec.Ulimit;
 import org.skep.protocol.HostAccess;

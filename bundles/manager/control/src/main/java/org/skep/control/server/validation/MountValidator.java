@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
-import org.skep.control.server.ControlErrors;
-import org.skep.control.server.ErrorValues;
+import org.skep.control.support.ControlErrors;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Mount;
 
 /** Validates the mounts of a container. */

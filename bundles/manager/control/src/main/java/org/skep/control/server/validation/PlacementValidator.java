@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
-import org.skep.control.server.ErrorValues;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Placement;
 import org.skep.protocol.PlacementPreference;
 import org.skep.protocol.placement.Constraint;

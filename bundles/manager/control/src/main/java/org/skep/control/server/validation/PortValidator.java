@@ -2,7 +2,7 @@ package org.skep.control.server.validation;
 
 import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
-import org.skep.control.server.ErrorValues;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.EndpointSpec;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.placement.PublishedPorts;

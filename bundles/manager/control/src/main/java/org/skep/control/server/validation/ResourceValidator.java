@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
-import org.skep.control.server.ErrorValues;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.GenericResource;
 import org.skep.protocol.ResourceRequirements;
 import org.skep.protocol.Resources;

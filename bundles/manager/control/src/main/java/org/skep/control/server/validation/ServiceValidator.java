@@ -1,10 +1,10 @@
 package org.skep.control.server.validation;
 
-import static org.skep.control.server.ControlErrors.notSupported;
+import static org.skep.control.support.ControlErrors.notSupported;
 
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
-import org.skep.control.server.ErrorValues;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Driver;

@@ -1,6 +1,6 @@
 package org.skep.control.server.validation;
 
-import org.skep.control.server.ControlErrors;
+import org.skep.control.support.ControlErrors;
 import org.skep.protocol.ConfigReference;
 import org.skep.protocol.ContainerSpec;
 

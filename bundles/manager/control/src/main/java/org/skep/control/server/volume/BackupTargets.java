@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.server.ErrorValues;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Names;
 import org.skep.protocol.Secret;
 import org.skep.protocol.volume.BackupTarget;

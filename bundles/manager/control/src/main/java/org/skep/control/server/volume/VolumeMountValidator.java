@@ -1,8 +1,8 @@
 package org.skep.control.server.volume;
 
 import org.skep.api.SkepException;
-import org.skep.control.server.ErrorValues;
 import org.skep.control.server.ManagerDriverRegistry;
+import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceSpec;

@@ -11,7 +11,6 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Volumes;
-import org.skep.control.server.ControlErrors;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.ManagerDriverRegistry;
@@ -20,6 +19,8 @@ import org.skep.control.server.MethodBindings;
 import org.skep.control.server.RandomNames;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.validation.SpecLimits;
+import org.skep.control.support.ControlErrors;
+import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Ids;
@@ -53,8 +54,6 @@ import org.skep.store.volume.VolumeUse;
 @Component(service = {VolumeOperations.class, ControlMethods.class})
 public final class VolumeOperations implements ControlMethods {
 
-    public static final String DEFAULT_DRIVER = "local";
-
     private final ManagerStore store;
     private final ManagerDriverRegistry drivers;
 
@@ -87,18 +86,7 @@ public final class VolumeOperations implements ControlMethods {
     }
 
     public Volume get(String reference) {
-        return find(store.view(), reference);
-    }
-
-    /** Accepts no prefix of an ID: no command shows the IDs of volumes, so a match would be a mistyped name. */
-    public static Volume find(View view, String reference) {
-        return view.volumes()
-                .get(reference)
-                .or(() -> view.volumes().named(reference).filter(volume -> Names.of(volume)
-                        .equals(reference)))
-                .orElseThrow(() -> reference.isBlank()
-                        ? SkepException.user("INVALID_ARGUMENT", "volume name or ID must not be empty", "")
-                        : ControlErrors.notFound("volume", reference));
+        return ReferenceResolver.volume(store.view(), reference);
     }
 
     /** Returns the volumes with the copies that exist now. Nodes that do not answer keep their recorded copies. */
@@ -210,7 +198,7 @@ public final class VolumeOperations implements ControlMethods {
      */
     public List<String> remove(RemoveVolumeRequest request) {
         View view = store.view();
-        Volume volume = find(view, request.getReference());
+        Volume volume = ReferenceResolver.volume(view, request.getReference());
         store.requireLeader();
         VolumeLease.requireIdle(volume);
         checkUnused(view, volume);
@@ -271,7 +259,7 @@ public final class VolumeOperations implements ControlMethods {
             builder.getAnnotationsBuilder().setName(RandomNames.hex()).putLabels(Volumes.ANONYMOUS, "");
         }
         if (spec.getDriver().getName().isEmpty()) {
-            builder.getDriverBuilder().setName(DEFAULT_DRIVER);
+            builder.getDriverBuilder().setName(VolumeLocations.LOCAL_DRIVER);
         }
 
         return builder.build();

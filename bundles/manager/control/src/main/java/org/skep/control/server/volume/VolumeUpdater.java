@@ -2,10 +2,11 @@ package org.skep.control.server.volume;
 
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.server.ControlErrors;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.node.NodeOperations;
+import org.skep.control.support.ControlErrors;
+import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.TaskNames;
@@ -31,7 +32,7 @@ record VolumeUpdater(ManagerStore store) {
             useNode(volume, NodeOperations.findByNameOrId(store.view(), request.getUseNode()));
         }
         store.update(tx -> {
-            Volume stored = VolumeOperations.find(tx, volume.getId());
+            Volume stored = ReferenceResolver.volume(tx, volume.getId());
             Volume.Builder changed = (request.getStartEmpty() ? withoutData(stored, tx) : stored).toBuilder();
             if (request.getRelocate() != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED) {
                 changed.getSpecBuilder().setRelocate(request.getRelocate());

@@ -1,4 +1,4 @@
-/** Creates and removes volumes. */
+/** Creates and removes volumes, and tracks where their data is. */
 @Version("0.1.0")
 @Export(attribute = "x-internal:=true")
 package org.skep.control.server.volume;

@@ -1,4 +1,4 @@
-package org.skep.control.backup;
+package org.skep.control.client;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +26,9 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.file.TextLines;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
+import org.skep.control.backup.Backup;
+import org.skep.control.backup.BackupFile;
+import org.skep.control.backup.Passphrase;
 import org.skep.store.loop.Loop;
 import org.skep.store.loop.Loops;
 import org.slf4j.Logger;

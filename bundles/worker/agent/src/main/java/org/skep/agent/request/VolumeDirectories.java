@@ -1,4 +1,4 @@
-package org.skep.agent.volume;
+package org.skep.agent.request;
 
 import java.nio.file.Path;
 import org.skep.agent.task.TaskAttachments;

@@ -1,4 +1,4 @@
-package org.skep.control.server.authz;
+package org.skep.control.server.endpoint;
 
 import com.google.protobuf.Message;
 import java.util.List;

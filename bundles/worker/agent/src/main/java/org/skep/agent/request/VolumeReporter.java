@@ -1,4 +1,4 @@
-package org.skep.agent.volume;
+package org.skep.agent.request;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.agent.task.TaskAttachments;
+import org.skep.agent.volume.HelperProcess;
 import org.skep.api.SkepException;
 import org.skep.protocol.Times;
 import org.skep.protocol.volume.VolumeData;

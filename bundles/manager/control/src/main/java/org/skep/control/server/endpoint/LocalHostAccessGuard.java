@@ -1,4 +1,4 @@
-package org.skep.control.server.authz;
+package org.skep.control.server.endpoint;
 
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -6,6 +6,7 @@ import org.skep.control.HostAccessGuard;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
 import org.skep.control.server.ManagerStore;
+import org.skep.control.server.authz.HostAccessPolicy;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Task;
 

@@ -1,13 +1,17 @@
-package org.skep.control.server.content;
+package org.skep.control.server.secret;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.List;
 import java.util.function.Function;
 import org.skep.api.SkepException;
-import org.skep.control.server.ControlErrors;
 import org.skep.control.server.ManagerStore;
+import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
+import org.skep.control.server.content.ContentValidator;
+import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.validation.SpecLimits;
+import org.skep.control.support.ControlErrors;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.Secret;

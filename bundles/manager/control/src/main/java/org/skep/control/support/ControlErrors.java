@@ -1,4 +1,4 @@
-package org.skep.control.server;
+package org.skep.control.support;
 
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;

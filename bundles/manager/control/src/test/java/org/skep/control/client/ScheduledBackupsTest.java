@@ -1,4 +1,4 @@
-package org.skep.control.backup;
+package org.skep.control.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Backups;
 import org.skep.control.Control;
+import org.skep.control.backup.Backup;
+import org.skep.control.backup.BackupFile;
+import org.skep.control.backup.Passphrase;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.store.testing.ManualLoops;

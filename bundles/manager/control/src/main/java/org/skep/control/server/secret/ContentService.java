@@ -1,4 +1,4 @@
-package org.skep.control.server.content;
+package org.skep.control.server.secret;
 
 import com.google.protobuf.Message;
 import org.osgi.service.component.annotations.Activate;
@@ -7,6 +7,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
+import org.skep.control.server.content.ContentMethods;
 import org.skep.protocol.control.ContentList;
 
 /** Serves the Control API calls for secrets and configs. */

@@ -1,4 +1,4 @@
-package org.skep.control.server;
+package org.skep.control.support;
 
 /** Formats user input for error messages. */
 public final class ErrorValues {

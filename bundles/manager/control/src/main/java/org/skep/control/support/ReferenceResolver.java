@@ -1,10 +1,13 @@
-package org.skep.control.server;
+package org.skep.control.support;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.skep.api.SkepException;
+import org.skep.protocol.Names;
+import org.skep.protocol.Volume;
 import org.skep.store.Table;
+import org.skep.store.View;
 
 /** Resolves a user's reference to an object. Tries a full ID, then an exact name, then a unique prefix of an ID. */
 public final class ReferenceResolver {
@@ -38,5 +41,16 @@ public final class ReferenceResolver {
                 "AMBIGUOUS",
                 noun + " " + ErrorValues.sanitize(reference) + " is ambiguous (" + matches + " matches found)",
                 hint);
+    }
+
+    /** Accepts no prefix of an ID: no command shows the IDs of volumes, so a match would be a mistyped name. */
+    public static Volume volume(View view, String reference) {
+        return view.volumes()
+                .get(reference)
+                .or(() -> view.volumes().named(reference).filter(volume -> Names.of(volume)
+                        .equals(reference)))
+                .orElseThrow(() -> reference.isBlank()
+                        ? SkepException.user("INVALID_ARGUMENT", "volume name or ID must not be empty", "")
+                        : ControlErrors.notFound("volume", reference));
     }
 }

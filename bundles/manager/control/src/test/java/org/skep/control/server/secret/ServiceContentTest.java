@@ -1,4 +1,4 @@
-package org.skep.control.server.content;
+package org.skep.control.server.secret;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.control.server.ManagerFixture.assertRefused;

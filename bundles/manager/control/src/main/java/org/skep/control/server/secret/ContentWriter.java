@@ -1,4 +1,4 @@
-package org.skep.control.server.content;
+package org.skep.control.server.secret;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -11,6 +11,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.control.server.InUseCheck;
+import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
+import org.skep.control.server.content.ContentReference;
+import org.skep.control.server.content.ContentValidator;
+import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.service.UpdateHoldWriter;
 import org.skep.control.server.validation.ServiceValidator;

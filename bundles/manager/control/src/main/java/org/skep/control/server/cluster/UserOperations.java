@@ -1,4 +1,4 @@
-package org.skep.control.server.authz;
+package org.skep.control.server.cluster;
 
 import java.time.Clock;
 import java.time.Duration;
@@ -13,13 +13,12 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.node.ApiCertificates;
 import org.skep.control.access.UserRules;
-import org.skep.control.server.ControlErrors;
 import org.skep.control.server.ControlMethods;
-import org.skep.control.server.ErrorValues;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeFanOut;
-import org.skep.control.server.cluster.ClusterOperations;
+import org.skep.control.support.ControlErrors;
+import org.skep.control.support.ErrorValues;
 import org.skep.pki.UserCertificates;
 import org.skep.protocol.AccessFiles;
 import org.skep.protocol.Cluster;
