@@ -27,7 +27,7 @@ import org.skep.shell.commands.listing.NaturalOrder;
 import org.skep.shell.commands.progress.ProgressDisplay;
 import org.skep.shell.commands.progress.ProgressLine;
 import org.skep.shell.commands.progress.WaitLoop;
-import org.skep.shell.commands.volume.VolumeMoveProgress;
+import org.skep.shell.commands.volume.MoveProgressLine;
 
 /** Waits until a drained node has no tasks and its volumes have moved, and shows the progress. */
 record DrainProgress(Control control, InstantSource clock, Session session) {
@@ -95,7 +95,7 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
                         Stream.of(new ProgressLine(name, line, line)),
                         state.moving().stream()
                                 .filter(VolumeLocations::isMoving)
-                                .map(volume -> VolumeMoveProgress.line(Names.of(volume), volume.getMove())))
+                                .map(volume -> MoveProgressLine.of(Names.of(volume), volume.getMove())))
                 .toList();
     }
 

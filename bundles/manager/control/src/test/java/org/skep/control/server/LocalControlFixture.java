@@ -4,20 +4,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.skep.api.node.SwarmMembership;
-import org.skep.control.server.authz.UserOperations;
 import org.skep.control.server.cluster.BackupOperations;
 import org.skep.control.server.cluster.ClusterOperations;
 import org.skep.control.server.cluster.ImageOperations;
 import org.skep.control.server.cluster.PluginOperations;
 import org.skep.control.server.cluster.RegistryOperations;
 import org.skep.control.server.cluster.UpgradeOperations;
-import org.skep.control.server.content.ContentService;
+import org.skep.control.server.cluster.UserOperations;
 import org.skep.control.server.endpoint.LocalControl;
 import org.skep.control.server.event.EventRecorder;
 import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.control.server.log.LogOperations;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.node.NodeOperations;
+import org.skep.control.server.secret.ContentService;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.RebalanceOperations;
 import org.skep.control.server.service.ServiceOperations;
@@ -26,8 +26,6 @@ import org.skep.control.server.service.TaskOperations;
 import org.skep.control.server.stack.MigrationOperations;
 import org.skep.control.server.stack.StackOperations;
 import org.skep.control.server.volume.VolumeOperations;
-import org.skep.control.server.volume.backup.BackupTargetOperations;
-import org.skep.control.server.volume.backup.VolumeBackupOperations;
 import org.skep.protocol.session.LogBroker;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Consensus;
@@ -63,12 +61,12 @@ public final class LocalControlFixture {
         events.bindConsensus(consensus);
         PlacementStrategyRegistry strategies = new PlacementStrategyRegistry();
         NetworkOperations networks = new NetworkOperations(access, drivers);
-        VolumeOperations volumes = new VolumeOperations(access, drivers, taskAccess);
+        VolumeOperations volumes = new VolumeOperations(access, drivers);
         StackOperations stacks = new StackOperations(access, networks, volumes, strategies, drivers);
         List.of(
                         new ServiceOperations(access, strategies, drivers),
                         stacks,
-                        new MigrationOperations(access, taskAccess, stacks),
+                        new MigrationOperations(access, stacks),
                         new TaskOperations(access),
                         new NodeOperations(access),
                         networks,
@@ -82,9 +80,7 @@ public final class LocalControlFixture {
                         new RebalanceOperations(access),
                         events,
                         new BackupOperations(access, networks, volumes, strategies, drivers),
-                        new BackupTargetOperations(access),
-                        new VolumeBackupOperations(access, taskAccess),
-                        new UserOperations(access, taskAccess))
+                        new UserOperations(access))
                 .forEach(methods::bindProvider);
     }
 
@@ -119,7 +115,7 @@ public final class LocalControlFixture {
     }
 
     public void broker(NodeRequestBroker broker) {
-        taskAccess.bindBroker(broker);
+        access.bindBroker(broker);
     }
 
     public void broker(LogBroker broker) {

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmMembership;
-import org.skep.control.server.content.ContentOperations;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.node.NodeOperations;
+import org.skep.control.server.secret.ContentOperations;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.ServiceWatches;
@@ -47,7 +47,7 @@ class ManagerStoreTest {
                 "NOT_A_MANAGER", hint, () -> ContentOperations.configs(outside).list());
         assertRefused("NOT_A_MANAGER", hint, () -> new NetworkOperations(outside, manager.drivers)
                 .create(ManagerFixture.network("a")));
-        assertRefused("NOT_A_MANAGER", hint, () -> new VolumeOperations(outside, manager.drivers, manager.taskAccess)
+        assertRefused("NOT_A_MANAGER", hint, () -> new VolumeOperations(outside, manager.drivers)
                 .remove(RemoveVolumeRequest.newBuilder().setReference("a").build()));
         assertRefused("NOT_A_MANAGER", hint, () -> new ServiceWatches(outside).follow(Service.getDefaultInstance()));
     }

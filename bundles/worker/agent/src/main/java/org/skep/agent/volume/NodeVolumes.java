@@ -129,7 +129,7 @@ public record NodeVolumes(DriverRegistry drivers) {
                 && (drivers.hasLocalEngine() || inStateDirectory(name).equals(Optional.of(directory)));
     }
 
-    void setOutdated(String name, boolean outdated) throws InterruptedException {
+    public void setOutdated(String name, boolean outdated) throws InterruptedException {
         withMarker(name, describe(name), file -> file.setOutdated(outdated));
     }
 
@@ -251,7 +251,7 @@ public record NodeVolumes(DriverRegistry drivers) {
 
     private void deleteStagingDirectory(RuntimeVolumes.Stored volume) {
         Optional<StagingDirectory> staging = volume.directory()
-                .map(StagingDirectory::new)
+                .map(StagingDirectory::forMove)
                 .filter(found -> drivers.hasLocalEngine() && Files.exists(found.path()));
         try {
             if (staging.isPresent()) {

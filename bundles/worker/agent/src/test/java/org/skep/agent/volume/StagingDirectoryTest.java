@@ -16,8 +16,8 @@ class StagingDirectoryTest {
     Path root;
 
     private StagingDirectory staging() throws IOException {
-        StagingDirectory staging = new StagingDirectory(Files.createDirectory(root.resolve("_data")));
-        staging.reset(0);
+        StagingDirectory staging = StagingDirectory.forMove(Files.createDirectory(root.resolve("_data")));
+        staging.reset("the volume", 0);
         return staging;
     }
 
@@ -42,10 +42,5 @@ class StagingDirectoryTest {
 
         assertThatThrownBy(staging::install).isInstanceOf(IOException.class);
         assertThat(file).hasContent("precious");
-    }
-
-    @Test
-    void namesMissingRsync() {
-        assertThatThrownBy(() -> Rsync.requireInstalled(root.toString())).hasMessage("rsync is not installed");
     }
 }

@@ -11,17 +11,16 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Volumes;
-import org.skep.control.server.ControlErrors;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.RandomNames;
-import org.skep.control.server.exec.TaskAccessOperations;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.validation.SpecLimits;
+import org.skep.control.support.ControlErrors;
+import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Ids;
@@ -55,20 +54,13 @@ import org.skep.store.volume.VolumeUse;
 @Component(service = {VolumeOperations.class, ControlMethods.class})
 public final class VolumeOperations implements ControlMethods {
 
-    public static final String DEFAULT_DRIVER = "local";
-
     private final ManagerStore store;
     private final ManagerDriverRegistry drivers;
-    private final TaskAccessOperations taskAccess;
 
     @Activate
-    public VolumeOperations(
-            @Reference ManagerStore store,
-            @Reference ManagerDriverRegistry drivers,
-            @Reference TaskAccessOperations taskAccess) {
+    public VolumeOperations(@Reference ManagerStore store, @Reference ManagerDriverRegistry drivers) {
         this.store = store;
         this.drivers = drivers;
-        this.taskAccess = taskAccess;
     }
 
     @Override
@@ -85,9 +77,6 @@ public final class VolumeOperations implements ControlMethods {
                 ControlGrpc.getRemoveVolumeMethod(),
                 call -> VolumeRemoval.newBuilder().addAllLeft(remove(call)).build());
         api.addUnary(ControlGrpc.getUpdateVolumeMethod(), this::update);
-        api.addUnary(ControlGrpc.getMoveVolumeMethod(), call -> VolumeList.newBuilder()
-                .addAllVolumes(move(call.getReference(), call.getNode()))
-                .build());
     }
 
     public List<Volume> list() {
@@ -97,18 +86,7 @@ public final class VolumeOperations implements ControlMethods {
     }
 
     public Volume get(String reference) {
-        return find(store.view(), reference);
-    }
-
-    /** Accepts no prefix of an ID: no command shows the IDs of volumes, so a match would be a mistyped name. */
-    public static Volume find(View view, String reference) {
-        return view.volumes()
-                .get(reference)
-                .or(() -> view.volumes().named(reference).filter(volume -> Names.of(volume)
-                        .equals(reference)))
-                .orElseThrow(() -> reference.isBlank()
-                        ? SkepException.user("INVALID_ARGUMENT", "volume name or ID must not be empty", "")
-                        : ControlErrors.notFound("volume", reference));
+        return ReferenceResolver.volume(store.view(), reference);
     }
 
     /** Returns the volumes with the copies that exist now. Nodes that do not answer keep their recorded copies. */
@@ -128,7 +106,7 @@ public final class VolumeOperations implements ControlMethods {
         // Measuring a large volume may time out, so the first query only finds the copies.
         for (boolean measure : List.of(false, true)) {
             Map<String, VolumeReport> reports = VolumeNodes.queryAll(
-                    taskAccess.broker(), nodes, query.setMeasure(measure).build());
+                    store.broker(), nodes, query.setMeasure(measure).build());
             volumes = volumes.stream()
                     .map(volume -> new FoundCopies(view, Names.of(volume), reports).describe(volume))
                     .toList();
@@ -209,18 +187,8 @@ public final class VolumeOperations implements ControlMethods {
 
     public Volume update(UpdateVolumeRequest request) {
         Volume volume = get(request.getReference());
-        new VolumeUpdater(store, taskAccess).update(volume, request);
+        new VolumeUpdater(store).update(volume, request);
         return get(volume.getId());
-    }
-
-    /** Queues a move, and returns the volumes that move. */
-    public List<Volume> move(String reference, String node) {
-        return store.update(tx -> {
-            Volume volume = find(tx, reference);
-            List<Volume> group = new VolumeMoveValidator(tx).queue(volume, NodeOperations.findByNameOrId(tx, node));
-            group.forEach(tx::update);
-            return group;
-        });
     }
 
     /**
@@ -230,11 +198,11 @@ public final class VolumeOperations implements ControlMethods {
      */
     public List<String> remove(RemoveVolumeRequest request) {
         View view = store.view();
-        Volume volume = find(view, request.getReference());
+        Volume volume = ReferenceResolver.volume(view, request.getReference());
         store.requireLeader();
         VolumeLease.requireIdle(volume);
         checkUnused(view, volume);
-        List<String> warnings = new VolumeDataRemover(volume, view).delete(taskAccess.broker(), request);
+        List<String> warnings = new VolumeDataRemover(volume, view).delete(store.broker(), request);
         store.update(tx -> {
             tx.volumes().get(volume.getId()).ifPresent(VolumeLease::requireIdle);
             checkUnused(tx, volume);
@@ -291,7 +259,7 @@ public final class VolumeOperations implements ControlMethods {
             builder.getAnnotationsBuilder().setName(RandomNames.hex()).putLabels(Volumes.ANONYMOUS, "");
         }
         if (spec.getDriver().getName().isEmpty()) {
-            builder.getDriverBuilder().setName(DEFAULT_DRIVER);
+            builder.getDriverBuilder().setName(VolumeLocations.LOCAL_DRIVER);
         }
 
         return builder.build();

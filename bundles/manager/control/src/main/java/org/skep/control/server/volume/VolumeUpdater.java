@@ -2,11 +2,11 @@ package org.skep.control.server.volume;
 
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.server.ControlErrors;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.ManagerStore;
-import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.control.server.node.NodeOperations;
+import org.skep.control.support.ControlErrors;
+import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.TaskNames;
@@ -22,7 +22,7 @@ import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
 
 /** Applies {@code volume update}. */
-record VolumeUpdater(ManagerStore store, TaskAccessOperations taskAccess) {
+record VolumeUpdater(ManagerStore store) {
     void update(Volume volume, UpdateVolumeRequest request) {
         VolumeMoveValidator.requireTracked(volume);
         if (request.getRelocate() == RelocatePolicy.UNRECOGNIZED) {
@@ -32,7 +32,7 @@ record VolumeUpdater(ManagerStore store, TaskAccessOperations taskAccess) {
             useNode(volume, NodeOperations.findByNameOrId(store.view(), request.getUseNode()));
         }
         store.update(tx -> {
-            Volume stored = VolumeOperations.find(tx, volume.getId());
+            Volume stored = ReferenceResolver.volume(tx, volume.getId());
             Volume.Builder changed = (request.getStartEmpty() ? withoutData(stored, tx) : stored).toBuilder();
             if (request.getRelocate() != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED) {
                 changed.getSpecBuilder().setRelocate(request.getRelocate());
@@ -71,7 +71,7 @@ record VolumeUpdater(ManagerStore store, TaskAccessOperations taskAccess) {
         // An empty transaction authorizes the call, because the lease writes to the store directly.
         store.update(tx -> null);
         try (VolumeLease lease = VolumeLease.acquire(store.awaitStore(), volume.getId(), "update")) {
-            VolumeNodes nodes = new VolumeNodes(taskAccess.broker(), lease::keepAlive);
+            VolumeNodes nodes = new VolumeNodes(store.broker(), lease::keepAlive);
             if (!nodes.query(node, name, false).getHasContent()) {
                 throw SkepException.state(
                         "VOLUME_UNCHANGED",

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.control.Stacks;
 import org.skep.control.server.ManagerFixture;
-import org.skep.control.server.content.ContentOperations;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.network.NetworkReaper;
+import org.skep.control.server.secret.ContentOperations;
 import org.skep.control.server.service.ManagedScaling;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceOperations;
@@ -51,7 +51,7 @@ class StackOperationsTest {
     private final StackOperations stacks = new StackOperations(
             manager.access,
             new NetworkOperations(manager.access, manager.drivers),
-            new VolumeOperations(manager.access, manager.drivers, manager.taskAccess),
+            new VolumeOperations(manager.access, manager.drivers),
             new PlacementStrategyRegistry(),
             manager.drivers);
 

@@ -1,0 +1,153 @@
+package org.skep.control.server.secret;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import java.util.List;
+import java.util.function.Function;
+import org.skep.api.SkepException;
+import org.skep.control.server.ManagerStore;
+import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
+import org.skep.control.server.content.ContentValidator;
+import org.skep.control.server.content.StoredContent;
+import org.skep.control.server.validation.SpecLimits;
+import org.skep.control.support.ControlErrors;
+import org.skep.protocol.Config;
+import org.skep.protocol.ConfigSpec;
+import org.skep.protocol.Secret;
+import org.skep.protocol.SecretSpec;
+import org.skep.protocol.control.Content;
+import org.skep.protocol.control.ContentUpdate;
+import org.skep.protocol.control.RelabelRequest;
+import org.skep.protocol.control.UpdateContentRequest;
+import org.skep.rpc.ProposedId;
+
+/** Implements the operations that secrets and configs share. */
+public record ContentOperations<T extends Message, S>(
+        ContentKind<T> kind, Function<S, T> fromSpec, ManagerStore store) {
+
+    public static ContentOperations<Secret, SecretSpec> secrets(ManagerStore store) {
+        return new ContentOperations<>(
+                ContentKind.SECRET,
+                spec -> {
+                    if (spec.hasDriver()) {
+                        throw ControlErrors.notSupported("a secret driver", "");
+                    }
+                    return Secret.newBuilder().setSpec(spec).build();
+                },
+                store);
+    }
+
+    public static ContentOperations<Config, ConfigSpec> configs(ManagerStore store) {
+        return new ContentOperations<>(
+                ContentKind.CONFIG, spec -> Config.newBuilder().setSpec(spec).build(), store);
+    }
+
+    public List<T> list() {
+        return contents().list();
+    }
+
+    public T get(String reference) {
+        ContentReader<T> contents = contents();
+        return contents.toUserView(contents.find(reference));
+    }
+
+    public List<Content> history(String reference) {
+        ContentReader<T> contents = contents();
+        return contents.history(contents.find(reference));
+    }
+
+    private ContentReader<T> contents() {
+        return new ContentReader<>(kind, store.view());
+    }
+
+    public T create(S spec) {
+        StoredContent content = kind.read().apply(fromSpec.apply(spec));
+        ContentValidator.check(kind, content.annotations(), content.data(), content.templating());
+        String id = ProposedId.orRandom();
+        StoredContent created = store.update(tx ->
+                new ContentWriter<>(kind, tx).create(id, content.annotations(), content.data(), content.templating()));
+        ContentReader<T> local = new ContentReader<>(kind, store.localView());
+        return local.toUserView(local.version(created.id()).orElse(created));
+    }
+
+    public ContentUpdate update(UpdateContentRequest request) {
+        return store.update(tx -> {
+            ContentWriter<T> writer = new ContentWriter<>(kind, tx);
+            StoredContent firstVersion = writer.contents().find(request.getId());
+            StoredContent newest = writer.contents().newest(firstVersion);
+            // The "after" field is the newest version number that the caller has seen.
+            if (newest.number() != request.getAfter()) {
+                throw ControlErrors.outOfSequence(kind.noun(), firstVersion.name());
+            }
+            StoredContent next;
+            if (request.hasRollbackTo()) {
+                StoredContent target = target(writer.contents(), firstVersion, request.getRollbackTo());
+                next = writer.update(firstVersion, target, target.number());
+            } else {
+                ContentValidator.checkData(kind, firstVersion.name(), request.getData(), newest.templating());
+                next = writer.update(firstVersion, newest.withData(request.getData()), /* rollbackTo= */ 0);
+            }
+            List<String> updatedServiceIds = writer.updateServices(firstVersion, next, request.getBy());
+            writer.pruneVersions(firstVersion);
+            return ContentUpdate.newBuilder()
+                    .setNumber(next.number())
+                    .addAllServices(updatedServiceIds)
+                    .build();
+        });
+    }
+
+    public void relabel(RelabelRequest request) {
+        store.update(tx -> {
+            ContentWriter<T> writer = new ContentWriter<>(kind, tx);
+            StoredContent firstVersion = writer.contents().find(request.getId());
+            if (firstVersion.meta().getVersion().getIndex()
+                    != request.getVersion().getIndex()) {
+                throw ControlErrors.outOfSequence(kind.noun(), firstVersion.name());
+            }
+            SpecLimits.checkLabels(kind.noun(), request.getLabelsMap());
+            ByteString currentData = writer.contents().newest(firstVersion).data();
+            if (!request.getData().isEmpty() && !request.getData().equals(currentData)) {
+                throw SkepException.user(
+                        "CONTENT_DIFFERS",
+                        kind.noun() + " " + firstVersion.name()
+                                + " has different content, and only updates to Labels are allowed",
+                        "\"" + kind.noun() + " update\" in Skep changes the content");
+            }
+            writer.relabel(firstVersion, request.getLabelsMap());
+            return null;
+        });
+    }
+
+    /**
+     * Returns the version to roll back to.
+     *
+     * @param number the version number; 0 for the previous version
+     */
+    private StoredContent target(ContentReader<T> contents, StoredContent firstVersion, long number) {
+        List<StoredContent> versions = contents.versions(firstVersion);
+        if (number == 0 && versions.size() == 1) {
+            throw SkepException.state(
+                    "NO_SUCH_VERSION", kind.noun() + " " + firstVersion.name() + " has no version to roll back to", "");
+        }
+        return number == 0
+                ? versions.get(1)
+                : versions.stream()
+                        .filter(version -> version.number() == number)
+                        .findFirst()
+                        .orElseThrow(() -> SkepException.user(
+                                "NO_SUCH_VERSION",
+                                kind.noun() + " " + firstVersion.name() + " has no version "
+                                        + Long.toUnsignedString(number),
+                                "\"" + kind.noun() + " history " + firstVersion.name()
+                                        + "\" lists the available versions"));
+    }
+
+    public void remove(String reference) {
+        store.update(tx -> {
+            ContentWriter<T> writer = new ContentWriter<>(kind, tx);
+            writer.remove(writer.contents().find(reference));
+            return null;
+        });
+    }
+}
