@@ -67,14 +67,13 @@ class StoppedBundleIT {
                     CompletableFuture.supplyAsync(() -> node.skep("node", "create", "-i", key, address));
             try (Socket connection = silentHost.accept()) {
                 connection.setSoTimeout(TIMEOUT_MILLIS);
+                assertThat(connection.getInputStream().readNBytes(4)).asString().isEqualTo("SSH-");
                 node.skep("bundle", "stop", "org.skep.provisioning").expectSuccess();
 
                 assertStopped(command.join(), "org.skep.provisioning");
                 assertThat(command.join().err()).contains("while the command was running");
-                assertThat(connection.getInputStream().readAllBytes())
-                        .as("all data of the closed connection")
-                        .asString()
-                        .startsWith("SSH-");
+                // The read times out unless the command has closed its connection.
+                connection.getInputStream().readAllBytes();
             }
         } finally {
             node.skep("bundle", "start", "org.skep.provisioning").expectSuccess();
