@@ -14,6 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>org.skep</groupId>
+      <artifactId>org.skep.agent</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
       <artifactId>org.skep.http</artifactId>
     </dependency>
     <dependency>
@@ -23,6 +27,21 @@
     <dependency>
       <groupId>org.skep</groupId>
       <artifactId>org.skep.shell.commands</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.api</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.store</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.control</artifactId>
       <type>test-jar</type>
     </dependency>
   </dependencies>

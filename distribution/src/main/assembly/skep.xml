@@ -124,6 +124,7 @@
         <include>org.skep:org.skep.dispatcher</include>
         <include>org.skep:org.skep.plugin.host</include>
         <include>org.skep:org.skep.volumes</include>
+        <include>org.skep:org.skep.migration</include>
         <include>org.skep:org.skep.images</include>
       </includes>
     </dependencySet>
@@ -160,7 +161,6 @@
         <include>org.skep:org.skep.ingress</include>
         <include>org.skep:org.skep.builds</include>
         <include>org.skep:org.skep.compose.projects</include>
-        <include>org.skep:org.skep.migration</include>
         <include>org.skep:org.skep.provisioning</include>
       </includes>
     </dependencySet>

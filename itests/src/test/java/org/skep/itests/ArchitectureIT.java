@@ -2,11 +2,19 @@ package org.skep.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -15,6 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the bundles' imports and exports against the architecture's dependency rules. */
 class ArchitectureIT {
+
+    private static final Pattern QUALIFIED_TYPE = Pattern.compile("(org\\.skep(?:\\.[a-z0-9]+)+)\\.[A-Z]");
+    private static final Pattern COMMENT_OR_STRING = Pattern.compile("(?m)^\\s*/?\\*.*|\"[^\"\\n]*\"");
 
     /** The Skep packages that each bundle may import besides its own. Commands use the Control API, never the store. */
     private static final Map<String, Set<String>> ALLOWED_IMPORTS = Map.ofEntries(
@@ -35,12 +46,21 @@ class ArchitectureIT {
             Map.entry("org.skep.plugin.host", Set.of("protocol", "api", "store", "control", "control.server")),
             Map.entry(
                     "org.skep.volumes",
-                    Set.of("protocol", "api", "store", "control", "control.server", "agent", "docker.json", "shell", "template")),
+                    Set.of(
+                            "protocol",
+                            "api",
+                            "store",
+                            "control",
+                            "control.server",
+                            "agent",
+                            "docker.json",
+                            "shell",
+                            "template")),
             Map.entry("org.skep.allocator", Set.of("protocol", "api", "store")),
             Map.entry("org.skep.scheduler", Set.of("protocol", "api", "store")),
             Map.entry("org.skep.orchestrator", Set.of("protocol", "api", "store")),
             Map.entry("org.skep.dispatcher", Set.of("protocol", "api", "store", "files", "rpc", "template")),
-            Map.entry("org.skep.agent", Set.of("protocol", "api", "store.loop", "rpc", "template", "http")),
+            Map.entry("org.skep.agent", Set.of("protocol", "api", "store.loop", "rpc", "template")),
             Map.entry("org.skep.node", Set.of("protocol", "api", "store", "control", "pki")),
             Map.entry("org.skep.runtime.docker", Set.of("api", "http")),
             Map.entry("org.skep.runtime.process", Set.of("api")),
@@ -57,7 +77,17 @@ class ArchitectureIT {
                     "org.skep.compose.projects", Set.of("protocol", "api", "compose", "control", "shell", "template")),
             Map.entry(
                     "org.skep.migration",
-                    Set.of("protocol", "api", "control", "docker.json", "http", "shell", "template")),
+                    Set.of(
+                            "protocol",
+                            "api",
+                            "store",
+                            "rpc",
+                            "agent",
+                            "control",
+                            "docker.json",
+                            "http",
+                            "shell",
+                            "template")),
             Map.entry("org.skep.provisioning", Set.of("protocol", "api", "control", "shell")),
             Map.entry("org.skep.alerts", Set.of("api")),
             Map.entry("org.skep.ingress", Set.of("api")),
@@ -154,6 +184,55 @@ class ArchitectureIT {
                         jar -> BundleManifests.header(jar, "Provide-Capability").contains(".ControlMethods"))
                 .isNotEmpty()
                 .allSatisfy(jar -> assertThat(jar.getParent()).isLessThan(node.getParent()));
+    }
+
+    /** Reads the sources, because the generated classes follow the imports of the {@code .proto} files. */
+    @Test
+    void packagesHaveNoCycles() throws IOException {
+        Map<String, Set<String>> uses = new TreeMap<>();
+        for (Path source : mainSources()) {
+            String code = COMMENT_OR_STRING.matcher(Files.readString(source)).replaceAll("");
+            String own = source.getParent()
+                    .toString()
+                    .replaceFirst(".*/src/main/java/", "")
+                    .replace('/', '.');
+            Set<String> used = uses.computeIfAbsent(own, name -> new TreeSet<>());
+            QUALIFIED_TYPE.matcher(code).results().forEach(type -> used.add(type.group(1)));
+        }
+        assertThat(uses.get("org.skep.agent")).contains("org.skep.protocol");
+
+        // Removing the packages that nothing uses, and those that use nothing, leaves only the cycles.
+        uses.forEach((name, used) -> used.remove(name));
+        int before;
+        do {
+            before = uses.size();
+            uses.values().forEach(used -> used.retainAll(uses.keySet()));
+            uses.keySet().retainAll(uses.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
+            uses.values().removeIf(Set::isEmpty);
+        } while (uses.size() < before);
+        assertThat(uses).as("packages in cycles").isEmpty();
+    }
+
+    /** Skips {@code target}, in which other tests create and delete files. */
+    private static List<Path> mainSources() throws IOException {
+        List<Path> sources = new ArrayList<>();
+        Files.walkFileTree(Distribution.sources(), new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+                return directory.endsWith("target") || directory.endsWith(".git")
+                        ? FileVisitResult.SKIP_SUBTREE
+                        : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                if (file.toString().matches(".*/src/main/java/.*\\.java")) {
+                    sources.add(file);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        return sources;
     }
 
     @Test

@@ -19,6 +19,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkDriver;
@@ -199,7 +200,7 @@ public final class BridgeDriver implements NetworkDriver {
     private String nodeId() {
         SwarmMembership current = membership;
         if (current == null) {
-            throw SkepException.state("NOT_IN_SWARM", "this node is not in a swarm", "");
+            throw SkepException.state(ErrorCodes.NOT_IN_SWARM, "this node is not in a swarm", "");
         }
         return current.nodeId();
     }

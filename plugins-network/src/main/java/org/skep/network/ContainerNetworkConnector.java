@@ -17,6 +17,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.ContainerNetworks;
@@ -157,7 +158,7 @@ public final class ContainerNetworkConnector implements ContainerNetworks {
             if (allowMissing) {
                 return;
             }
-            throw SkepException.user("CONTAINER_NOT_FOUND", "no container " + container + " on this host", "");
+            throw SkepException.user(ErrorCodes.CONTAINER_NOT_FOUND, "no container " + container + " on this host", "");
         } catch (RuntimeException e) {
             throw BridgeDriver.toSkepException(network, e);
         }

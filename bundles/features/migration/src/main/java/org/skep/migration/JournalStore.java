@@ -11,7 +11,6 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
-import org.skep.control.Migrations;
 import org.skep.docker.json.JsonReader;
 import org.skep.protocol.control.MigrationRecord;
 import org.skep.protocol.control.MigrationWrite;

@@ -20,6 +20,7 @@ import org.skep.protocol.Node;
  */
 record MigrationContext(
         Control control,
+        Migrations migrations,
         SwarmModeClient swarmMode,
         JournalStore journals,
         Poller poller,
@@ -52,7 +53,7 @@ record MigrationContext(
                 hostnames.put(plan.skepNodeIds().get(node.id()), node.hostname());
             }
         }
-        return new NodeEngines(control.migrations(), hostnames);
+        return new NodeEngines(migrations, hostnames);
     }
 
     /** Checks that this node's engine manages the Docker swarm that the journal describes. */

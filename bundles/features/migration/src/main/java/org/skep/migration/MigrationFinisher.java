@@ -42,7 +42,7 @@ record MigrationFinisher(MigrationContext context) {
             JsonValue info = infos.get(skepNodeId);
             if (info != null && isMember(info, node)) {
                 context.progress("The engine of " + node.hostname() + " leaves swarm mode");
-                context.control().migrations().leaveSwarmMode(skepNodeId);
+                context.migrations().leaveSwarmMode(skepNodeId);
             }
         }
         context.journals().save(MigrationJournal.EMPTY.in(MigrationPhase.FINISHED));

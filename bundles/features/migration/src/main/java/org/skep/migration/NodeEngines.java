@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ContainerLabels;
-import org.skep.control.Migrations;
 import org.skep.docker.json.JsonReader;
 import org.skep.docker.json.JsonValue;
 import org.skep.protocol.reach.EngineQuery;

@@ -17,7 +17,7 @@ import org.skep.protocol.reach.EngineQuery;
 import org.skep.protocol.reach.EngineReport;
 
 /** Finds the Skep node on each engine of swarm mode, by the node ID that the engine reports. */
-record NodeMatcher(Control control, SwarmModeState source, int port, Findings findings) {
+record NodeMatcher(Control control, Migrations migrations, SwarmModeState source, int port, Findings findings) {
 
     /** Returns the Skep nodes by node ID in swarm mode. */
     Map<String, Node> match() {
@@ -27,8 +27,7 @@ record NodeMatcher(Control control, SwarmModeState source, int port, Findings fi
                 .filter(node -> node.getDescription().getFeatureLevel() >= 2 && runsContainers(node))
                 .forEach(node -> candidates.put(node.getId(), node));
         Map<String, Node> matched = new LinkedHashMap<>();
-        for (EngineReport report :
-                control.migrations().queryEngines(EngineQuery.Kind.INFO, List.copyOf(candidates.keySet()))) {
+        for (EngineReport report : migrations.queryEngines(EngineQuery.Kind.INFO, List.copyOf(candidates.keySet()))) {
             if (report.getProblem().isEmpty()) {
                 source.node(text(JsonReader.read(report.getJson().toByteArray()), "Swarm.NodeID"))
                         .ifPresent(node -> matched.put(node.id(), candidates.get(report.getNodeId())));

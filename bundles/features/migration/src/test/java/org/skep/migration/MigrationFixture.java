@@ -31,13 +31,12 @@ final class MigrationFixture {
 
     MigrationFixture(Path stateDir) {
         this.stateDir = stateDir;
-        control.migrations = leader;
     }
 
     String run(String... arguments) {
         Poller poller = new Poller(() -> now, duration -> now = now.plus(duration));
         return CommandRunner.print(CommandRunner.run(
-                new SwarmMigrate(swarm, control, () -> stateDir, swarmMode, poller), session, arguments));
+                new SwarmMigrate(swarm, control, leader, () -> stateDir, swarmMode, poller), session, arguments));
     }
 
     /** Returns whether the command was killed before it ended. */

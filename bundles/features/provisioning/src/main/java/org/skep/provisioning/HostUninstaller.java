@@ -4,6 +4,7 @@ import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
@@ -50,7 +51,7 @@ public final class HostUninstaller implements NodeUninstaller {
         Node node = control.nodes().getForRemoval(name);
         if (node.getRole() == NodeRole.NODE_ROLE_MANAGER) {
             throw SkepException.state(
-                    "NODE_IS_MANAGER",
+                    ErrorCodes.NODE_IS_MANAGER,
                     "node " + name + " is a manager and cannot be removed",
                     "demote it first with \"node demote " + name + "\"");
         }

@@ -65,5 +65,68 @@ public final class ErrorCodes {
     /** The bundle that implements the operation is not running. */
     public static final String BUNDLE_STOPPED = "BUNDLE_STOPPED";
 
+    /** The user's role does not permit the operation. */
+    public static final String FORBIDDEN = "FORBIDDEN";
+
+    /** The user of the session no longer exists. */
+    public static final String USER_REMOVED = "USER_REMOVED";
+
+    /** The operation does not apply to a predefined network. */
+    public static final String PREDEFINED_NETWORK = "PREDEFINED_NETWORK";
+
+    /** The operation does not apply to a network of one host. */
+    public static final String LOCAL_NETWORK = "LOCAL_NETWORK";
+
+    /** Standalone containers cannot join the network. */
+    public static final String NOT_ATTACHABLE = "NOT_ATTACHABLE";
+
+    /** The engine has no such container. */
+    public static final String CONTAINER_NOT_FOUND = "CONTAINER_NOT_FOUND";
+
+    /** Another object has that name. */
+    public static final String NAME_CONFLICT = "NAME_CONFLICT";
+
+    /** The node is not part of a swarm. */
+    public static final String NOT_IN_SWARM = "NOT_IN_SWARM";
+
+    /** The node is already part of a swarm. */
+    public static final String ALREADY_IN_SWARM = "ALREADY_IN_SWARM";
+
+    /** The operation requires {@code --force}. */
+    public static final String FORCE_REQUIRED = "FORCE_REQUIRED";
+
+    /** The node is still joining a swarm. */
+    public static final String JOIN_PENDING = "JOIN_PENDING";
+
+    /** The unlock key is wrong. */
+    public static final String INVALID_UNLOCK_KEY = "INVALID_UNLOCK_KEY";
+
+    /** The manager is not locked. */
+    public static final String NOT_LOCKED = "NOT_LOCKED";
+
+    /** The change would leave the swarm without a manager. */
+    public static final String LAST_MANAGER = "LAST_MANAGER";
+
+    /** The change would leave too few reachable managers. */
+    public static final String QUORUM_LOSS = "QUORUM_LOSS";
+
+    /** The node must be down for the operation. */
+    public static final String NODE_NOT_DOWN = "NODE_NOT_DOWN";
+
+    /** The node must be demoted first. */
+    public static final String NODE_IS_MANAGER = "NODE_IS_MANAGER";
+
+    /** The service has no specification to roll back to. */
+    public static final String NO_PREVIOUS_SPEC = "NO_PREVIOUS_SPEC";
+
+    /** The registry rejected the credentials. */
+    public static final String LOGIN_REFUSED = "LOGIN_REFUSED";
+
+    /** Skep does not support the setting. */
+    public static final String NOT_SUPPORTED = "NOT_SUPPORTED";
+
+    /** A service's mode cannot change. */
+    public static final String MODE_CHANGE = "MODE_CHANGE";
+
     private ErrorCodes() {}
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.EncryptionKey;
@@ -49,7 +50,7 @@ public final class UnlockKey {
             }
         }
         throw SkepException.user(
-                "INVALID_UNLOCK_KEY",
+                ErrorCodes.INVALID_UNLOCK_KEY,
                 "invalid unlock key",
                 "expected SWMKEY-1- and 43 characters; run 'swarm unlock-key' on another manager");
     }

@@ -31,7 +31,7 @@ public final class RemoteErrors {
     private static final Map<String, Status> STATUS_BY_CODE = Map.of(
             ErrorCodes.NOT_FOUND,
             Status.NOT_FOUND,
-            "NAME_CONFLICT",
+            ErrorCodes.NAME_CONFLICT,
             Status.ALREADY_EXISTS,
             "PERMISSION_DENIED",
             Status.PERMISSION_DENIED,

@@ -12,6 +12,8 @@ import org.skep.api.SkepException;
  */
 public final class Template {
 
+    private static final String ERROR_CODE_PREFIX = "TEMPLATE_";
+
     private final TemplateNode root;
 
     private Template(TemplateNode root) {
@@ -44,7 +46,7 @@ public final class Template {
      * template.
      */
     public static boolean isWrong(SkepException e) {
-        return e.code().startsWith("TEMPLATE_");
+        return e.code().startsWith(ERROR_CODE_PREFIX);
     }
 
     /** Replaces the escape sequences {@code \t} and {@code \n}, as users type them in a shell. */

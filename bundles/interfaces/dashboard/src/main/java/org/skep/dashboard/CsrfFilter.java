@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.http.Exchange;
 
@@ -48,6 +49,6 @@ final class CsrfFilter {
     }
 
     private static SkepException forbidden(String message, String hint) {
-        return SkepException.user("FORBIDDEN", message, hint);
+        return SkepException.user(ErrorCodes.FORBIDDEN, message, hint);
     }
 }

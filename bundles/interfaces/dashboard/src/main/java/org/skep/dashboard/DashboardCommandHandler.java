@@ -30,7 +30,7 @@ record DashboardCommandHandler(Lines commandRunner, PluginPanels panels) {
         boolean builtIn = arguments.size() >= 3 && ALLOWED_COMMANDS.contains(arguments.get(0) + " " + arguments.get(1));
         if (!builtIn && !panels.offers(arguments)) {
             throw SkepException.user(
-                    "FORBIDDEN", "the dashboard is not allowed to run '" + text.replace('\0', ' ') + "'", "");
+                    ErrorCodes.FORBIDDEN, "the dashboard is not allowed to run '" + text.replace('\0', ' ') + "'", "");
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();

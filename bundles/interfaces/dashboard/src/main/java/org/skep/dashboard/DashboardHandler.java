@@ -16,6 +16,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.control.Control;
@@ -207,7 +208,7 @@ public final class DashboardHandler {
     private Role requireRole(String user) {
         return findRole(user)
                 .orElseThrow(() -> SkepException.user(
-                        "USER_REMOVED", "user '" + user + "' no longer has access to this node", ""));
+                        ErrorCodes.USER_REMOVED, "user '" + user + "' no longer has access to this node", ""));
     }
 
     private static String readBody(Exchange exchange) throws IOException {

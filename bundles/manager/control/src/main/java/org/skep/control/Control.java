@@ -22,8 +22,6 @@ public interface Control {
 
     Stacks stacks();
 
-    Migrations migrations();
-
     ServiceChanges changes();
 
     Tasks tasks();

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.dispatcher.text.DispatcherErrors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,9 +16,9 @@ public final class GrpcResults {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcResults.class);
 
     private static final Map<String, Status.Code> CODES = Map.of(
-            "NOT_YOUR_TASK",
+            DispatcherErrors.NOT_YOUR_TASK,
             Status.Code.PERMISSION_DENIED,
-            "INVALID_LINE",
+            DispatcherErrors.INVALID_LINE,
             Status.Code.INVALID_ARGUMENT,
             ErrorCodes.NOT_FOUND,
             Status.Code.NOT_FOUND,

@@ -29,6 +29,7 @@ import org.skep.agent.plugin.PluginReconciler;
 import org.skep.agent.request.NodeRequestProvider;
 import org.skep.agent.session.NodeDescriber;
 import org.skep.agent.session.SessionUpdateForwarder;
+import org.skep.agent.support.DriverRegistry;
 import org.skep.agent.upgrade.UpgradeReconciler;
 import org.skep.api.SkepException;
 import org.skep.api.file.TmpfsLocations;

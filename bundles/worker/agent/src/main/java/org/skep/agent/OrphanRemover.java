@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import org.skep.agent.support.DriverRegistry;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.store.loop.Loop;
 import org.slf4j.Logger;

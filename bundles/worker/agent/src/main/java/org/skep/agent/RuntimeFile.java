@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
-import org.skep.agent.task.TaskStateStore;
+import org.skep.agent.state.TaskStateStore;
 import org.skep.api.node.NodeConfig.RuntimeChoice;
 import org.skep.protocol.Task;
 import org.skep.protocol.worker.WorkerTask;

@@ -17,7 +17,6 @@ import org.skep.agent.log.LogArchiver;
 import org.skep.agent.network.NetworkMapCache;
 import org.skep.agent.plugin.NodeResourceCache;
 import org.skep.agent.plugin.PluginReconciler;
-import org.skep.agent.request.EngineQueryHandler;
 import org.skep.agent.request.LogSubscriptions;
 import org.skep.agent.request.NetworkProbe;
 import org.skep.agent.request.NodeRequestHandler;
@@ -30,10 +29,11 @@ import org.skep.agent.secret.TaskSecretFiles;
 import org.skep.agent.session.ManagerSession;
 import org.skep.agent.session.NodeDescriber;
 import org.skep.agent.session.StatusReporter;
+import org.skep.agent.state.TaskStateStore;
+import org.skep.agent.support.DriverRegistry;
 import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.task.TaskContext;
 import org.skep.agent.task.TaskManager;
-import org.skep.agent.task.TaskStateStore;
 import org.skep.agent.task.TemplateExpander;
 import org.skep.agent.upgrade.UpgradeReconciler;
 import org.skep.agent.volume.RestoreJournal;
@@ -161,7 +161,6 @@ final class Worker implements ManagerSession.Events {
         this.requests = new NodeRequestHandler(
                 blockingExecutor,
                 tasks::get,
-                new EngineQueryHandler(describer::engineAddress),
                 new NetworkProbe(drivers, networks),
                 attachments,
                 userAccessCopy,

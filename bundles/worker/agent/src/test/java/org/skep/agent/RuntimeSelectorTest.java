@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.ComponentServiceObjects;
-import org.skep.agent.task.TaskStateStore;
+import org.skep.agent.state.TaskStateStore;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.NodeConfig.RuntimeChoice;

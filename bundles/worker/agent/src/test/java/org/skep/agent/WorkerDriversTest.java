@@ -16,7 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.skep.agent.task.TaskStateStore;
+import org.skep.agent.state.TaskStateStore;
 import org.skep.agent.volume.MarkerFile;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.NodeRuntime;

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.skep.agent.support.DriverRegistry;
 import org.skep.api.runtime.LogFollower;
 import org.skep.api.runtime.LogSink;
 import org.skep.api.runtime.RuntimeDriver;

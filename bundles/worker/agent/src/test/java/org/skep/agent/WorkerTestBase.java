@@ -22,6 +22,7 @@ import org.skep.agent.network.NetworkMapCache;
 import org.skep.agent.plugin.NodeResourceCache;
 import org.skep.agent.plugin.PluginReconciler;
 import org.skep.agent.session.NodeDescriber;
+import org.skep.agent.support.DriverRegistry;
 import org.skep.agent.upgrade.UpgradeReconciler;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;

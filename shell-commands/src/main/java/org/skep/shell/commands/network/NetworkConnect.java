@@ -9,6 +9,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
@@ -86,7 +87,7 @@ public final class NetworkConnect implements ShellCommand {
         Network network = control.networks().get(reference);
         if (network.getSpansSwarm() && !network.getSpec().getAttachable()) {
             throw SkepException.state(
-                    "NOT_ATTACHABLE",
+                    ErrorCodes.NOT_ATTACHABLE,
                     "cannot connect a container to network "
                             + network.getSpec().getAnnotations().getName() + ": the network is not attachable",
                     "create the network with --attachable");

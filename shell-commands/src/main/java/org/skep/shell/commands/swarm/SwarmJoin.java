@@ -4,6 +4,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
@@ -65,7 +66,7 @@ public final class SwarmJoin implements ShellCommand {
                 join(new Swarm.Admission(manager, joinToken, addresses.addresses(), availability.toSpec()));
         if (joined.pending()) {
             throw SkepException.state(
-                    "JOIN_PENDING",
+                    ErrorCodes.JOIN_PENDING,
                     "timeout was reached before node joined",
                     "the attempt to join the swarm will continue in the background; use 'info' to check its status");
         }

@@ -5,6 +5,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
@@ -53,10 +54,10 @@ public final class SwarmUnlock implements ShellCommand {
         }
         Swarm.State state = swarm.membership().state();
         if (state == Swarm.State.INACTIVE) {
-            throw SkepException.state("NOT_IN_SWARM", "this node is not part of a swarm", "");
+            throw SkepException.state(ErrorCodes.NOT_IN_SWARM, "this node is not part of a swarm", "");
         }
         if (state != Swarm.State.LOCKED) {
-            throw SkepException.state("NOT_LOCKED", "this node is not locked", "");
+            throw SkepException.state(ErrorCodes.NOT_LOCKED, "this node is not locked", "");
         }
         swarm.unlock(session.secret("Enter unlock key: "));
         return Outcome.done();

@@ -26,7 +26,6 @@ import org.skep.control.HostAccessGuard;
 import org.skep.control.Images;
 import org.skep.control.LocalTasks;
 import org.skep.control.Logs;
-import org.skep.control.Migrations;
 import org.skep.control.Networks;
 import org.skep.control.Nodes;
 import org.skep.control.Registries;
@@ -78,7 +77,7 @@ public final class FakeControl implements Control {
 
     public final List<Service> services = new ArrayList<>();
     public final FakeStacks stacks = new FakeStacks();
-    public Migrations migrations;
+
     public final List<Revision> revisions = new ArrayList<>();
     public final List<Task> tasks = new ArrayList<>();
     /** Why role changes are blocked; empty if they complete immediately. */
@@ -244,11 +243,6 @@ public final class FakeControl implements Control {
                         List.of("a", "b")));
             }
         };
-    }
-
-    @Override
-    public Migrations migrations() {
-        return migrations;
     }
 
     @Override

@@ -9,6 +9,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.Topic;
+import org.skep.api.util.Backoff;
 import org.skep.protocol.extension.ControllerStatus;
 import org.skep.store.Store;
 import org.skep.store.loop.Loop;
@@ -26,8 +27,7 @@ public final class ControllerRunner implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ControllerRunner.class);
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
-    private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     /** Longer delays could overflow the timer. */
     private static final Duration MAX_DELAY = Duration.ofDays(365);
@@ -197,7 +197,7 @@ public final class ControllerRunner implements AutoCloseable {
         private Loop.Timer nextCall = () -> {};
         private Loop.Timer intervalEnd = () -> {};
         private boolean paused;
-        private Duration backoff = INITIAL_BACKOFF;
+        private Duration backoff = BACKOFF.first();
 
         Leadership(Store store) {
             this.store = store;
@@ -297,7 +297,7 @@ public final class ControllerRunner implements AutoCloseable {
         }
 
         private void schedule(Optional<Duration> delay) {
-            backoff = INITIAL_BACKOFF;
+            backoff = BACKOFF.first();
             intervalEnd = loop.after(MIN_INTERVAL, () -> {
                 paused = false;
                 runIfChanged();
@@ -317,7 +317,7 @@ public final class ControllerRunner implements AutoCloseable {
             }
             failed.close();
             nextCall = loop.after(backoff, this::run);
-            backoff = min(backoff.multipliedBy(2), MAX_BACKOFF);
+            backoff = BACKOFF.next(backoff);
         }
 
         /** Remaining timers do nothing, because {@link #run} checks the leadership. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.access.PluginChangeListener;
 import org.skep.control.server.FeatureLevelCheck;
@@ -129,7 +130,7 @@ public record PluginCommitter(ManagerStore store, ServiceWriter services, Plugin
                 || !resource.getId().equals(PluginResources.id(owner, resource.getKind(), resource.getName()))
                 || PluginResources.isReserved(resource)) {
             throw SkepException.user(
-                    "FORBIDDEN",
+                    ErrorCodes.FORBIDDEN,
                     "plugin " + owner + " cannot change the resource " + ErrorValues.sanitize(resource.getId()),
                     "a plugin can change only its own resources");
         }

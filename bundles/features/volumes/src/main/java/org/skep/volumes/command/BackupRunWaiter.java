@@ -1,6 +1,7 @@
 package org.skep.volumes.command;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
@@ -11,6 +12,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.shell.commands.progress.WaitLoop;
 import org.skep.volumes.VolumeBackups;
 
 /** Waits for a backup or restore, and prints its steps. */
@@ -52,25 +54,27 @@ record BackupRunWaiter(Control control, VolumeBackups backups, Session session, 
     }
 
     private VolumeBackupRun poll(VolumeBackupRun queued) throws InterruptedException {
-        String printed = "";
-        while (true) {
-            VolumeBackupRun run = control.volumes().get(volume.getId()).getBackup().getRunsList().stream()
-                    .filter(recorded -> recorded.getId().equals(queued.getId()))
-                    .findFirst()
-                    .orElseThrow(() -> SkepException.state(
-                            ErrorCodes.OUTCOME_UNKNOWN,
-                            "volume " + Names.of(volume) + " no longer records the operation",
-                            "\"volume inspect\" shows the later operations"));
-            if (run.hasFinishedAt()) {
-                return run;
-            }
-            if (!run.getStep().isEmpty() && !run.getStep().equals(printed)) {
-                printed = run.getStep();
-                session.err().println(Names.of(volume) + ": " + printed);
-                session.err().flush();
-            }
-            Thread.sleep(POLL_INTERVAL.toMillis());
-        }
+        AtomicReference<String> printed = new AtomicReference<>("");
+        return WaitLoop.every(POLL_INTERVAL, () -> read(queued))
+                .progress(run -> {
+                    if (!run.hasFinishedAt()
+                            && !run.getStep().isEmpty()
+                            && !run.getStep().equals(printed.getAndSet(run.getStep()))) {
+                        session.err().println(Names.of(volume) + ": " + run.getStep());
+                        session.err().flush();
+                    }
+                })
+                .until(VolumeBackupRun::hasFinishedAt);
+    }
+
+    private VolumeBackupRun read(VolumeBackupRun queued) {
+        return control.volumes().get(volume.getId()).getBackup().getRunsList().stream()
+                .filter(recorded -> recorded.getId().equals(queued.getId()))
+                .findFirst()
+                .orElseThrow(() -> SkepException.state(
+                        ErrorCodes.OUTCOME_UNKNOWN,
+                        "volume " + Names.of(volume) + " no longer records the operation",
+                        "\"volume inspect\" shows the later operations"));
     }
 
     private void cancel() {

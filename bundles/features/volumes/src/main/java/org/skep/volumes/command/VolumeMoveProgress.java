@@ -14,6 +14,7 @@ import org.skep.protocol.VolumeSummary;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.shell.commands.progress.ProgressDisplay;
+import org.skep.shell.commands.progress.WaitLoop;
 import org.skep.shell.commands.volume.MoveProgressLine;
 
 /** Waits for a move to end, and shows the progress. */
@@ -27,17 +28,16 @@ record VolumeMoveProgress(Control control, Session session) {
     void await(List<Volume> group, String node) throws InterruptedException {
         String names = group.stream().map(Names::of).collect(Collectors.joining(", "));
         ProgressDisplay display = ProgressDisplay.forSession(session);
-        Volume volume = group.get(0);
-        try {
-            while (VolumeLocations.isMoving(volume)) {
-                display.show(List.of(MoveProgressLine.of(names, volume.getMove())));
-                Thread.sleep(POLL_INTERVAL.toMillis());
-                volume = control.volumes().get(volume.getId());
-            }
-        } catch (InterruptedException e) {
-            throw new StillRunning(
-                    "Volume " + names + " is still moving in the background.\nUse `volume ls` to check progress.");
-        }
+        Volume volume = WaitLoop.every(
+                        POLL_INTERVAL, () -> control.volumes().get(group.get(0).getId()))
+                .progress(current -> {
+                    if (VolumeLocations.isMoving(current)) {
+                        display.show(List.of(MoveProgressLine.of(names, current.getMove())));
+                    }
+                })
+                .detachedMessage(
+                        "Volume " + names + " is still moving in the background.\nUse `volume ls` to check progress.")
+                .until(current -> !VolumeLocations.isMoving(current));
         if (volume.getMove().getPhase() == VolumeMove.Phase.FAILED) {
             throw SkepException.state(
                     "VOLUME_NOT_MOVED",

@@ -16,13 +16,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import org.skep.agent.DependencyUnavailableException;
-import org.skep.agent.InterruptibleWork;
 import org.skep.agent.request.VolumeDirectories;
+import org.skep.agent.support.DependencyUnavailableException;
+import org.skep.agent.support.InterruptibleWork;
 import org.skep.agent.volume.HelperProcess;
 import org.skep.agent.volume.MarkerFile;
 import org.skep.agent.volume.NodeVolumes;
 import org.skep.agent.volume.StagingDirectory;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.file.IoReasons;
@@ -72,7 +73,8 @@ final class VolumeTransferSession implements MessageSink<ToNode> {
                 case RECEIVE -> receive();
                 case INSTALL -> whileUnused(this::install);
                 case UNRECOGNIZED ->
-                    throw SkepException.state("NOT_SUPPORTED", "this version of Skep does not support the request", "");
+                    throw SkepException.state(
+                            ErrorCodes.NOT_SUPPORTED, "this version of Skep does not support the request", "");
             }
             return VolumeTransferOutput.newBuilder().setDone(true).build();
         } catch (SkepException e) {

@@ -14,23 +14,23 @@ final class ErrorResponses {
     /** Error codes for which Docker clients expect a different status than the error's kind implies. */
     private static final Map<String, Integer> STATUS_BY_CODE = Map.ofEntries(
             Map.entry(ErrorCodes.NOT_FOUND, 404),
-            Map.entry("FORBIDDEN", 403),
-            Map.entry("USER_REMOVED", 403),
-            Map.entry("INVALID_UNLOCK_KEY", 401),
+            Map.entry(ErrorCodes.FORBIDDEN, 403),
+            Map.entry(ErrorCodes.USER_REMOVED, 403),
+            Map.entry(ErrorCodes.INVALID_UNLOCK_KEY, 401),
             Map.entry(ErrorCodes.OUT_OF_SEQUENCE, 500),
             Map.entry(ErrorCodes.IN_USE, 400),
             Map.entry(ErrorCodes.IN_USE_BRIEFLY, 400),
-            Map.entry("LAST_MANAGER", 400),
-            Map.entry("QUORUM_LOSS", 400),
-            Map.entry("NODE_NOT_DOWN", 400),
+            Map.entry(ErrorCodes.LAST_MANAGER, 400),
+            Map.entry(ErrorCodes.QUORUM_LOSS, 400),
+            Map.entry(ErrorCodes.NODE_NOT_DOWN, 400),
             Map.entry(ErrorCodes.NOT_A_MANAGER, 503),
-            Map.entry("NOT_IN_SWARM", 503),
-            Map.entry("ALREADY_IN_SWARM", 503),
-            Map.entry("FORCE_REQUIRED", 503),
+            Map.entry(ErrorCodes.NOT_IN_SWARM, 503),
+            Map.entry(ErrorCodes.ALREADY_IN_SWARM, 503),
+            Map.entry(ErrorCodes.FORCE_REQUIRED, 503),
             Map.entry(ErrorCodes.LOCKED, 503),
             Map.entry(ErrorCodes.NO_LEADER, 503),
-            Map.entry("NOT_SUPPORTED", 501),
-            Map.entry("MODE_CHANGE", 501));
+            Map.entry(ErrorCodes.NOT_SUPPORTED, 501),
+            Map.entry(ErrorCodes.MODE_CHANGE, 501));
 
     private ErrorResponses() {}
 

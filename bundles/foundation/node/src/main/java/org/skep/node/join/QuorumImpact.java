@@ -1,6 +1,7 @@
 package org.skep.node.join;
 
 import java.util.Optional;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.store.Consensus;
 import org.skep.store.Quorum;
@@ -19,7 +20,7 @@ final class QuorumImpact {
     static SkepException forceRequired(Optional<Consensus.Status> consensus, long otherManagers) {
         if (consensus.isEmpty() && otherManagers > 0) {
             return SkepException.state(
-                    "FORCE_REQUIRED",
+                    ErrorCodes.FORCE_REQUIRED,
                     "this node is a manager of the swarm, and the status of the "
                             + (otherManagers == 1 ? "other manager" : otherManagers + " other managers")
                             + " is unknown",
@@ -31,7 +32,7 @@ final class QuorumImpact {
         boolean isLearner = consensus.filter(status -> !status.voter()).isPresent();
         if (remaining.voters() == 0 && !isLearner) {
             return SkepException.state(
-                    "FORCE_REQUIRED",
+                    ErrorCodes.FORCE_REQUIRED,
                     "this node is the last manager: leaving erases all state of the swarm",
                     "use --force to leave anyway");
         }
@@ -45,7 +46,7 @@ final class QuorumImpact {
                                 : " managers would remain, of which " + faultTolerance(remaining.voters())
                                         + " may fail");
         return SkepException.state(
-                "FORCE_REQUIRED",
+                ErrorCodes.FORCE_REQUIRED,
                 "this node is a manager of the swarm" + impact,
                 losesQuorum
                         ? "restore the other managers first, or use --force to leave anyway"

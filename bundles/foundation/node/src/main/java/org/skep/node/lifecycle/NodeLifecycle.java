@@ -137,7 +137,8 @@ public final class NodeLifecycle {
     public NodeRecord requireMember() {
         state.checkUsable();
         return state.member()
-                .orElseThrow(() -> SkepException.state("NOT_IN_SWARM", "this node is not part of a swarm", ""));
+                .orElseThrow(
+                        () -> SkepException.state(ErrorCodes.NOT_IN_SWARM, "this node is not part of a swarm", ""));
     }
 
     /**
@@ -171,7 +172,7 @@ public final class NodeLifecycle {
 
     private static SkepException alreadyInSwarm() {
         return SkepException.state(
-                "ALREADY_IN_SWARM",
+                ErrorCodes.ALREADY_IN_SWARM,
                 "this node is already part of a swarm",
                 "use \"swarm leave\" to leave it before you initialize or join another swarm");
     }
@@ -217,7 +218,7 @@ public final class NodeLifecycle {
         try {
             requireMember();
             if (!locked) {
-                throw SkepException.state("NOT_LOCKED", "this node is not locked", "");
+                throw SkepException.state(ErrorCodes.NOT_LOCKED, "this node is not locked", "");
             }
             NodeIdentity identity = keys.unlock(key);
             locked = false;

@@ -114,7 +114,7 @@ final class NodeKeyFiles {
                 stateKey = new AesStateCipher(unlockKey.orElseThrow().bytes()).open(stateKey, STATE_KEY_CONTEXT);
             } catch (SkepException e) {
                 throw SkepException.user(
-                        "INVALID_UNLOCK_KEY",
+                        ErrorCodes.INVALID_UNLOCK_KEY,
                         "wrong unlock key",
                         "run 'swarm unlock-key' on another manager; if the key was rotated while this manager was down, "
                                 + "use the previous key");

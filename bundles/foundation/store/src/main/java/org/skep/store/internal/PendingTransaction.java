@@ -45,7 +45,8 @@ final class PendingTransaction implements Transaction, TablesView {
             throw new IllegalArgumentException("an object without an ID: " + descriptor.kind());
         }
         if (tables.find(descriptor.kind(), id) != null) {
-            throw SkepException.state("NAME_CONFLICT", kindName(descriptor) + " " + id + " already exists", "");
+            throw SkepException.state(
+                    ErrorCodes.NAME_CONFLICT, kindName(descriptor) + " " + id + " already exists", "");
         }
         put(
                 descriptor,
@@ -100,7 +101,7 @@ final class PendingTransaction implements Transaction, TablesView {
                     .filter(other -> !descriptor.idOf(other).equals(id))
                     .ifPresent(other -> {
                         throw SkepException.state(
-                                "NAME_CONFLICT",
+                                ErrorCodes.NAME_CONFLICT,
                                 "name conflicts with an existing object: " + kindName(descriptor) + " " + name
                                         + " already exists",
                                 "choose another name");

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.protocol.value.ValueException;
 import org.skep.template.Bytes;
@@ -76,7 +77,7 @@ public final class JsonValue {
     /** Rejects a field that Docker supports and Skep does not, unless the field is empty. */
     public void refuse(String field) {
         get(field).filter(requested -> !requested.isEmpty()).ifPresent(requested -> {
-            throw SkepException.user("NOT_SUPPORTED", requested.path() + " is not supported yet", "");
+            throw SkepException.user(ErrorCodes.NOT_SUPPORTED, requested.path() + " is not supported yet", "");
         });
     }
 

@@ -1,6 +1,7 @@
 package org.skep.docker.json;
 
 import java.util.Map;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.protocol.IPAMConfig;
@@ -104,7 +105,7 @@ public final class NetworkTree {
     /** Parses a network create request. */
     public static NetworkSpec spec(JsonValue json) {
         json.get("EnableIPv4").filter(on -> !on.flag()).ifPresent(off -> {
-            throw SkepException.user("NOT_SUPPORTED", "a network without IPv4 is not supported yet", "");
+            throw SkepException.user(ErrorCodes.NOT_SUPPORTED, "a network without IPv4 is not supported yet", "");
         });
         NetworkSpec.Builder spec = CREATE_REQUEST.read(json).toBuilder();
         json.get("IPAM")

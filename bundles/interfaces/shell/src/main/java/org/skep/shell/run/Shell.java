@@ -55,7 +55,6 @@ public final class Shell implements Interpreter {
     private static final Logger LOG = LoggerFactory.getLogger(Shell.class);
 
     /** The error code of an operation whose thread was interrupted. */
-    private static final String INTERRUPTED = ErrorCodes.INTERRUPTED;
 
     /** The command that {@code --version} expands to. */
     private static final List<String> VERSION_COMMAND =
@@ -220,7 +219,7 @@ public final class Shell implements Interpreter {
             }
             return 0;
         } catch (SkepException e) {
-            if (!pipe.isSatisfied() || !e.code().equals(INTERRUPTED)) {
+            if (!pipe.isSatisfied() || !e.code().equals(ErrorCodes.INTERRUPTED)) {
                 throw e;
             }
             return 0;

@@ -10,6 +10,7 @@ import org.apache.sshd.common.session.Session;
 import org.apache.sshd.common.session.SessionListener;
 import org.apache.sshd.server.auth.pubkey.PublickeyAuthenticator;
 import org.apache.sshd.server.session.ServerSession;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.shell.audit.Audit;
@@ -62,7 +63,7 @@ final class SshAuthenticator implements PublickeyAuthenticator, SessionListener 
         }
         return users.role(user, fingerprint)
                 .orElseThrow(() -> SkepException.user(
-                        "USER_REMOVED", "user '" + user + "' may not use this node with this key", ""));
+                        ErrorCodes.USER_REMOVED, "user '" + user + "' may not use this node with this key", ""));
     }
 
     @Override

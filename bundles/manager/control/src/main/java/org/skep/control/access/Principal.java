@@ -3,6 +3,7 @@ package org.skep.control.access;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 
@@ -59,7 +60,7 @@ public record Principal(String user, Supplier<Role> role) {
         Role actual = role.get();
         if (!actual.includes(needed)) {
             throw SkepException.user(
-                    "FORBIDDEN",
+                    ErrorCodes.FORBIDDEN,
                     action.get() + " needs the role " + roleName(needed),
                     user + " is " + roleName(actual));
         }

@@ -17,7 +17,6 @@ import org.skep.control.LeaderCalls;
 import org.skep.control.LeaderStub;
 import org.skep.control.LocalTasks;
 import org.skep.control.Logs;
-import org.skep.control.Migrations;
 import org.skep.control.Networks;
 import org.skep.control.Nodes;
 import org.skep.control.Plugins;
@@ -85,11 +84,6 @@ public final class ControlClient implements Control, LeaderCalls {
     @Override
     public Stacks stacks() {
         return new StacksClient(leader());
-    }
-
-    @Override
-    public Migrations migrations() {
-        return new MigrationsClient(leader());
     }
 
     /**

@@ -15,7 +15,7 @@ public final class ControlErrors {
 
     public static SkepException nameConflict(String noun, String name) {
         return SkepException.state(
-                "NAME_CONFLICT",
+                ErrorCodes.NAME_CONFLICT,
                 noun + " " + name + " already exists: name conflicts with an existing object",
                 "choose another name");
     }
@@ -28,6 +28,6 @@ public final class ControlErrors {
     }
 
     public static SkepException notSupported(String feature, String hint) {
-        return SkepException.user("NOT_SUPPORTED", feature + " is not supported yet", hint);
+        return SkepException.user(ErrorCodes.NOT_SUPPORTED, feature + " is not supported yet", hint);
     }
 }

@@ -23,7 +23,6 @@ import org.skep.control.server.service.RebalanceOperations;
 import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.ServiceWatches;
 import org.skep.control.server.service.TaskOperations;
-import org.skep.control.server.stack.MigrationOperations;
 import org.skep.control.server.stack.StackOperations;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.session.LogBroker;
@@ -66,7 +65,6 @@ public final class LocalControlFixture {
         List.of(
                         new ServiceOperations(access, strategies, drivers),
                         stacks,
-                        new MigrationOperations(access, stacks),
                         new TaskOperations(access),
                         new NodeOperations(access),
                         networks,

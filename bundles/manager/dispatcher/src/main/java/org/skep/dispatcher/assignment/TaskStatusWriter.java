@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.dispatcher.text.DispatcherErrors;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
@@ -156,7 +157,7 @@ public final class TaskStatusWriter {
 
     private static SkepException wrongNode(Report report) {
         return SkepException.user(
-                "NOT_YOUR_TASK", "node " + report.nodeId() + " reported on a task of another node", "");
+                DispatcherErrors.NOT_YOUR_TASK, "node " + report.nodeId() + " reported on a task of another node", "");
     }
 
     private static SkepException leadershipLost() {

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.dispatcher.session.NodeSession;
+import org.skep.dispatcher.text.DispatcherErrors;
 import org.skep.dispatcher.text.TextSanitizer;
 import org.skep.dispatcher.text.TimeRange;
 import org.skep.protocol.LogMessage;
@@ -94,12 +95,14 @@ public final class LogSubscriptions {
         View view = store.view();
         for (LogMessage line : message.getMessagesList()) {
             if (isFromOtherNode(view, nodeId, line)) {
-                return CompletableFuture.failedStage(
-                        SkepException.user("NOT_YOUR_TASK", "node " + nodeId + " sent a log line of another node", ""));
+                return CompletableFuture.failedStage(SkepException.user(
+                        DispatcherErrors.NOT_YOUR_TASK, "node " + nodeId + " sent a log line of another node", ""));
             }
             if (!TimeRange.PROTOBUF_RANGE.contains(line.getTimestamp())) {
                 return CompletableFuture.failedStage(SkepException.user(
-                        "INVALID_LINE", "node " + nodeId + " sent a log line with an invalid timestamp", ""));
+                        DispatcherErrors.INVALID_LINE,
+                        "node " + nodeId + " sent a log line with an invalid timestamp",
+                        ""));
             }
         }
         CompletionStage<Void> delivered = subscription.deliver(

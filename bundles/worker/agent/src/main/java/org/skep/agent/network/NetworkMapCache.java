@@ -21,7 +21,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
-import org.skep.agent.task.TaskStateStore;
+import org.skep.agent.state.TaskStateStore;
 import org.skep.api.file.DurableFile;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.SwarmNetworks;

@@ -3,7 +3,7 @@ package org.skep.agent.plugin;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import org.skep.agent.RetryingReconciler;
+import org.skep.agent.support.RetryingReconciler;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
 import org.skep.protocol.plugin.HostPlugin;

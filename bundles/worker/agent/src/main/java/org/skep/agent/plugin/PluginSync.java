@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.skep.agent.ArtifactFetcher;
+import org.skep.agent.support.ArtifactFetcher;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
 import org.skep.protocol.plugin.HostPlugin;

@@ -1,6 +1,6 @@
 package org.skep.agent.request;
 
-import org.skep.agent.DriverRegistry;
+import org.skep.agent.support.DriverRegistry;
 import org.skep.api.SkepException;
 import org.skep.api.network.HostPath;
 import org.skep.api.network.NetworkDriver;

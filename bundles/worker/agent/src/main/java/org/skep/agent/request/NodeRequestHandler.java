@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
-import org.skep.agent.InterruptibleWork;
+import org.skep.agent.support.InterruptibleWork;
 import org.skep.agent.task.ControllerHandle;
 import org.skep.agent.task.TaskAttachments;
 import org.skep.agent.task.TaskManager;
@@ -31,7 +31,7 @@ public final class NodeRequestHandler {
 
     private final ExecutorService blockingExecutor;
     private final Function<String, TaskManager> tasks;
-    private final EngineQueryHandler engineQueries;
+
     private final NetworkProbe networkProbe;
     private final TaskAttachments attachments;
     private final SwarmAccessCopy userAccessCopy;
@@ -42,14 +42,13 @@ public final class NodeRequestHandler {
     public NodeRequestHandler(
             ExecutorService blockingExecutor,
             Function<String, TaskManager> tasks,
-            EngineQueryHandler engineQueries,
             NetworkProbe networkProbe,
             TaskAttachments attachments,
             SwarmAccessCopy userAccessCopy,
             List<NodeRequestProvider> providers) {
         this.blockingExecutor = blockingExecutor;
         this.tasks = tasks;
-        this.engineQueries = engineQueries;
+
         this.networkProbe = networkProbe;
         this.attachments = attachments;
         this.userAccessCopy = userAccessCopy;
@@ -73,10 +72,7 @@ public final class NodeRequestHandler {
                     StatsCollector collector = new StatsCollector(findTasks(request.getUsage()));
                     collector.start(blockingExecutor, session.converse(request.getId(), collector));
                 }
-                case ENGINE_QUERY ->
-                    respondInBackground(request, session, () -> FromNode.newBuilder()
-                            .setEngineReport(engineQueries.query(request.getEngineQuery()))
-                            .build());
+
                 case PATHS ->
                     respondInBackground(request, session, () -> FromNode.newBuilder()
                             .setPaths(networkProbe.check(request.getPaths()))
@@ -117,7 +113,7 @@ public final class NodeRequestHandler {
         String type = request.getWhatCase().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         Problem.Builder problem = Problem.newBuilder()
                 .setCode(ErrorCodes.BUNDLE_STOPPED)
-                .setMessage("the bundle that handles a " + type + " is stopped; on that node, find the bundle with"
+                .setMessage("the bundle for the request \"" + type + "\" is stopped; on that node, find the bundle with"
                         + " \"bundle ls\", and start it with \"bundle start\"");
         respondInBackground(request, session, () -> FromNode.newBuilder()
                 .setProblem(problem)

@@ -17,5 +17,5 @@ public interface NodeRequestProvider {
             ReachRequest request, WorkerSession session, VolumeDirectories volumes, ExecutorService blockingExecutor);
 
     /** Called when the session with the manager ends. */
-    void sessionEnded();
+    default void sessionEnded() {}
 }

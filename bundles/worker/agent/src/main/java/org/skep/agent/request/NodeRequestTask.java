@@ -3,7 +3,7 @@ package org.skep.agent.request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import org.skep.agent.InterruptibleWork;
+import org.skep.agent.support.InterruptibleWork;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.MessageSink;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import org.skep.agent.InterruptibleWork;
+import org.skep.agent.support.InterruptibleWork;
 import org.skep.agent.task.TaskManager;
 import org.skep.api.runtime.TaskUsage;
 import org.skep.protocol.Times;

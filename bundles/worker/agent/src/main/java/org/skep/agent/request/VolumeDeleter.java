@@ -1,7 +1,7 @@
 package org.skep.agent.request;
 
 import java.util.Set;
-import org.skep.agent.DependencyUnavailableException;
+import org.skep.agent.support.DependencyUnavailableException;
 import org.skep.agent.task.TaskAttachments;
 import org.skep.api.SkepException;
 import org.skep.api.volume.VolumeDescription;

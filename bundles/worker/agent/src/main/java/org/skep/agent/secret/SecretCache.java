@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.skep.agent.DependencyUnavailableException;
+import org.skep.agent.support.DependencyUnavailableException;
 import org.skep.api.SkepException;
 import org.skep.protocol.Assignment;
 import org.skep.protocol.AssignmentChange;

@@ -15,11 +15,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.agent.BootId;
-import org.skep.agent.DriverRegistry;
 import org.skep.agent.network.HostNetworkingDescriber;
+import org.skep.agent.support.BootId;
+import org.skep.agent.support.DriverRegistry;
 import org.skep.api.network.SwarmNetworks.JoinedContainer;
-import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeAddresses;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.NodeCredentials;
@@ -169,11 +168,6 @@ public final class NodeDescriber {
     public TaskTemplates.NodeFields templateValues() {
         RuntimeInfo info = lastKnown();
         return new TaskTemplates.NodeFields(config.hostname(), info.os(), info.architecture());
-    }
-
-    /** Returns the configured address of this node's Docker Engine. */
-    public EngineAddress engineAddress() {
-        return EngineAddress.of(config);
     }
 
     private RuntimeInfo lastKnown() {

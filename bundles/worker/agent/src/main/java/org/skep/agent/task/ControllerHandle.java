@@ -1,8 +1,9 @@
 package org.skep.agent.task;
 
 import java.util.Optional;
-import org.skep.agent.DependencyUnavailableException;
-import org.skep.agent.DriverRegistry;
+import org.skep.agent.state.TaskRecord;
+import org.skep.agent.support.DependencyUnavailableException;
+import org.skep.agent.support.DriverRegistry;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.Exec;
 import org.skep.api.runtime.ExecOptions;

@@ -1,6 +1,6 @@
 package org.skep.agent.task;
 
-import org.skep.agent.DependencyUnavailableException;
+import org.skep.agent.support.DependencyUnavailableException;
 import org.skep.agent.task.TaskStateMachine.Outcome;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.RuntimeDriver;

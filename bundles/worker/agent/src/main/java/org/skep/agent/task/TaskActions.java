@@ -2,7 +2,9 @@ package org.skep.agent.task;
 
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import org.skep.agent.DependencyUnavailableException;
+import org.skep.agent.state.TaskRecord;
+import org.skep.agent.state.TaskRegistryAuth;
+import org.skep.agent.support.DependencyUnavailableException;
 import org.skep.agent.task.TaskStateMachine.Action;
 import org.skep.agent.task.TaskStateMachine.Outcome;
 import org.skep.api.SkepException;

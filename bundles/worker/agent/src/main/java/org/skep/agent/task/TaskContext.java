@@ -3,10 +3,10 @@ package org.skep.agent.task;
 import java.time.Clock;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
-import org.skep.agent.DriverRegistry;
 import org.skep.agent.log.LogArchiver;
 import org.skep.agent.network.NetworkMapCache;
 import org.skep.agent.secret.TaskSecretFiles;
+import org.skep.agent.support.DriverRegistry;
 import org.skep.store.loop.Loop;
 
 /**

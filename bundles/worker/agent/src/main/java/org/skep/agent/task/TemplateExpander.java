@@ -1,6 +1,7 @@
 package org.skep.agent.task;
 
 import java.util.function.Supplier;
+import org.skep.agent.state.TaskRecord;
 import org.skep.api.SkepException;
 import org.skep.protocol.ContainerSpec;
 import org.skep.template.task.TaskTemplates;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.skep.agent.DriverRegistry;
+import org.skep.agent.support.DriverRegistry;
 import org.skep.api.file.IoReasons;
 import org.skep.api.runtime.FileOwner;
 import org.skep.protocol.Task;

@@ -1,6 +1,6 @@
 package org.skep.agent.upgrade;
 
-import org.skep.agent.ArtifactFetcher;
+import org.skep.agent.support.ArtifactFetcher;
 import org.skep.api.SkepException;
 import org.skep.api.node.SkepVersions;
 import org.skep.protocol.session.WorkerSession;

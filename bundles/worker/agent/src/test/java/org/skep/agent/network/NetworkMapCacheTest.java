@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.agent.TestLoop;
-import org.skep.agent.task.TaskStateStore;
+import org.skep.agent.state.TaskStateStore;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.node.SwarmMembership;
 import org.skep.protocol.Assignment;

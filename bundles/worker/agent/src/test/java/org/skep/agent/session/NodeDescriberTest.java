@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
-import org.skep.agent.DriverRegistry;
+import org.skep.agent.support.DriverRegistry;
 import org.skep.api.network.HostNetworking;
 import org.skep.api.node.Endpoint;
 import org.skep.api.node.NodeAddresses;

@@ -133,7 +133,7 @@ final class RemoteTaskHandler {
         }
         if (flag(json, "Privileged")) {
             throw SkepException.user(
-                    "NOT_SUPPORTED", "privileged exec is not supported in a task", "omit --privileged");
+                    ErrorCodes.NOT_SUPPORTED, "privileged exec is not supported in a task", "omit --privileged");
         }
         ExecStart start = ExecStart.newBuilder()
                 .setTaskId(task.getId())

@@ -12,7 +12,6 @@ public record ErrorResponse(int status, String message, boolean json) {
 
     static final String VERSION_TOO_OLD = "VERSION_TOO_OLD";
     private static final String PAGE_NOT_FOUND = "NO_PAGE";
-    private static final String FORBIDDEN = "FORBIDDEN";
     /** An error from the Docker Engine has this prefix and the engine's HTTP status as its code. */
     private static final String ENGINE_ERROR_PREFIX = "ENGINE_SAID_";
 
@@ -24,42 +23,42 @@ public record ErrorResponse(int status, String message, boolean json) {
 
     private static final Map<String, Rule> RULES = Map.ofEntries(
             Map.entry(PAGE_NOT_FOUND, new Rule(404, "")),
-            Map.entry(FORBIDDEN, new Rule(403, "")),
-            Map.entry("USER_REMOVED", new Rule(403, "")),
-            Map.entry("PREDEFINED_NETWORK", new Rule(403, "")),
-            Map.entry("LOCAL_NETWORK", new Rule(403, "")),
-            Map.entry("NOT_ATTACHABLE", new Rule(403, "not manually attachable")),
+            Map.entry(ErrorCodes.FORBIDDEN, new Rule(403, "")),
+            Map.entry(ErrorCodes.USER_REMOVED, new Rule(403, "")),
+            Map.entry(ErrorCodes.PREDEFINED_NETWORK, new Rule(403, "")),
+            Map.entry(ErrorCodes.LOCAL_NETWORK, new Rule(403, "")),
+            Map.entry(ErrorCodes.NOT_ATTACHABLE, new Rule(403, "not manually attachable")),
             Map.entry(ErrorCodes.NOT_FOUND, new Rule(404, "not found")),
-            Map.entry("CONTAINER_NOT_FOUND", new Rule(404, "No such container")),
+            Map.entry(ErrorCodes.CONTAINER_NOT_FOUND, new Rule(404, "No such container")),
             Map.entry(ErrorCodes.OUT_OF_SEQUENCE, new Rule(500, "update out of sequence")),
-            Map.entry("NAME_CONFLICT", new Rule(409, "already exists")),
+            Map.entry(ErrorCodes.NAME_CONFLICT, new Rule(409, "already exists")),
             Map.entry(ErrorCodes.NOT_A_MANAGER, new Rule(503, "")),
-            Map.entry("NOT_IN_SWARM", new Rule(503, "This node is not part of a swarm")),
-            Map.entry("ALREADY_IN_SWARM", new Rule(503, "")),
-            Map.entry("FORCE_REQUIRED", new Rule(503, "--force")),
-            Map.entry("JOIN_PENDING", new Rule(503, "")),
+            Map.entry(ErrorCodes.NOT_IN_SWARM, new Rule(503, "This node is not part of a swarm")),
+            Map.entry(ErrorCodes.ALREADY_IN_SWARM, new Rule(503, "")),
+            Map.entry(ErrorCodes.FORCE_REQUIRED, new Rule(503, "--force")),
+            Map.entry(ErrorCodes.JOIN_PENDING, new Rule(503, "")),
             Map.entry(ErrorCodes.LOCKED, new Rule(503, "")),
-            Map.entry("INVALID_UNLOCK_KEY", new Rule(401, "invalid key")),
-            Map.entry("NOT_LOCKED", new Rule(409, "swarm is not locked")),
+            Map.entry(ErrorCodes.INVALID_UNLOCK_KEY, new Rule(401, "invalid key")),
+            Map.entry(ErrorCodes.NOT_LOCKED, new Rule(409, "swarm is not locked")),
             Map.entry(ErrorCodes.NO_LEADER, new Rule(503, "")),
             Map.entry(ErrorCodes.OUTCOME_UNKNOWN, new Rule(500, "")),
             Map.entry(ErrorCodes.IN_USE, new Rule(400, "")),
             Map.entry(ErrorCodes.IN_USE_BRIEFLY, new Rule(400, "")),
-            Map.entry("LAST_MANAGER", new Rule(400, "attempting to demote the last manager of the swarm")),
-            Map.entry("QUORUM_LOSS", new Rule(400, "this would result in a loss of quorum")),
+            Map.entry(ErrorCodes.LAST_MANAGER, new Rule(400, "attempting to demote the last manager of the swarm")),
+            Map.entry(ErrorCodes.QUORUM_LOSS, new Rule(400, "this would result in a loss of quorum")),
             Map.entry(ErrorCodes.NODE_DOWN, new Rule(400, "")),
-            Map.entry("NODE_NOT_DOWN", new Rule(400, "is not down")),
-            Map.entry("NODE_IS_MANAGER", new Rule(400, "")),
-            Map.entry("NO_PREVIOUS_SPEC", new Rule(400, "does not have a previous spec")),
-            Map.entry("LOGIN_REFUSED", new Rule(401, "")),
-            Map.entry("NOT_SUPPORTED", new Rule(501, "")),
-            Map.entry("MODE_CHANGE", new Rule(501, "service mode change is not allowed")));
+            Map.entry(ErrorCodes.NODE_NOT_DOWN, new Rule(400, "is not down")),
+            Map.entry(ErrorCodes.NODE_IS_MANAGER, new Rule(400, "")),
+            Map.entry(ErrorCodes.NO_PREVIOUS_SPEC, new Rule(400, "does not have a previous spec")),
+            Map.entry(ErrorCodes.LOGIN_REFUSED, new Rule(401, "")),
+            Map.entry(ErrorCodes.NOT_SUPPORTED, new Rule(501, "")),
+            Map.entry(ErrorCodes.MODE_CHANGE, new Rule(501, "service mode change is not allowed")));
 
     private static final String NOT_A_MANAGER = "This node is not a swarm manager.";
 
     /** Docker's exact messages, by error code. Clients compare the whole text. */
     private static final Map<String, String> EXACT_MESSAGES = Map.of(
-            "ALREADY_IN_SWARM",
+            ErrorCodes.ALREADY_IN_SWARM,
             "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.",
             ErrorCodes.LOCKED,
             "Swarm is encrypted and needs to be unlocked before it can be used."

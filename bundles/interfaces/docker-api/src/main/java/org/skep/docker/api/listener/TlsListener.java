@@ -10,6 +10,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.http.Caller;
@@ -88,7 +89,9 @@ final class TlsListener implements AutoCloseable {
     private Role role(String user, X509Certificate certificate) {
         return users.role(user, certificate)
                 .orElseThrow(() -> SkepException.user(
-                        "USER_REMOVED", "user '" + user + "' may not use this node with this certificate", ""));
+                        ErrorCodes.USER_REMOVED,
+                        "user '" + user + "' may not use this node with this certificate",
+                        ""));
     }
 
     private static void closeQuietly(SocketChannel channel) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.control.NetworkDescriptions;
@@ -37,7 +38,7 @@ public record NetworkAttachmentEndpoints(NetworkEndpoints networks) {
         Network network = found.get();
         if (network.getSpansSwarm() && !network.getSpec().getAttachable()) {
             throw SkepException.state(
-                    "NOT_ATTACHABLE",
+                    ErrorCodes.NOT_ATTACHABLE,
                     "network " + network.getSpec().getAnnotations().getName() + " not manually attachable",
                     "create the network with --attachable to connect standalone containers");
         }

@@ -1,6 +1,7 @@
 package org.skep.docker.api.swarm;
 
 import java.util.regex.Pattern;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.docker.api.http.LocalEngineClient;
@@ -33,7 +34,7 @@ record ServiceNetworkResolver(LocalEngineClient engine) {
             return engineName == null ? id : engineName.toString();
         }
         throw SkepException.user(
-                "LOCAL_NETWORK",
+                ErrorCodes.LOCAL_NETWORK,
                 "The network " + engineName
                         + " cannot be used with services. Only networks scoped to the swarm can be used,"
                         + " such as those created with the overlay driver.",

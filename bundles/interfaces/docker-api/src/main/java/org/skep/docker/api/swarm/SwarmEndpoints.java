@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
 import org.skep.control.Clusters;
@@ -68,7 +69,7 @@ public record SwarmEndpoints(Control control, Swarm swarm) {
         JsonValue specJson = json.get(SPEC).orElseGet(() -> JsonValue.of(Map.of()));
         if (CaRotationRequest.of(specJson).signer().isPresent()) {
             throw SkepException.user(
-                    "NOT_SUPPORTED",
+                    ErrorCodes.NOT_SUPPORTED,
                     "cannot initialize a swarm with a custom root CA: this is not supported yet",
                     "initialize the swarm, then run \"swarm ca --rotate --ca-cert FILE --ca-key FILE\"");
         }
@@ -112,7 +113,7 @@ public record SwarmEndpoints(Control control, Swarm swarm) {
                 availability(json)));
         if (joinResult.pending()) {
             throw SkepException.state(
-                    "JOIN_PENDING",
+                    ErrorCodes.JOIN_PENDING,
                     "timeout was reached before node joined: the attempt to join the swarm will continue in the"
                             + " background",
                     "run \"info\" to see the node's swarm status");

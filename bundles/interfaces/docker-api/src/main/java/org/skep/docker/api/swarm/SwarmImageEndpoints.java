@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ImagePusher;
 import org.skep.api.runtime.ResolvedImage;
@@ -93,7 +94,7 @@ public record SwarmImageEndpoints(
     private static <T> T require(Supplier<T> service) {
         return Optional.ofNullable(service.get())
                 .orElseThrow(() -> SkepException.state(
-                        "NOT_IN_SWARM",
+                        ErrorCodes.NOT_IN_SWARM,
                         "the images of " + SwarmImageName.HOST + " are not available on this node",
                         "send the request to a manager of the swarm"));
     }

@@ -54,7 +54,7 @@ public record VolumeEndpoints(
                 .add("POST", "/volumes/create", MANAGE_VOLUMES, this::create)
                 .add("POST", "/volumes/prune", MANAGE_VOLUMES, this::prune)
                 .add("PUT", "/volumes/{}", MANAGE_VOLUMES, call -> {
-                    throw SkepException.user("NOT_SUPPORTED", "cluster volumes are not supported", "");
+                    throw SkepException.user(ErrorCodes.NOT_SUPPORTED, "cluster volumes are not supported", "");
                 })
                 .add("DELETE", "/volumes/{}", MANAGE_VOLUMES, this::remove);
     }

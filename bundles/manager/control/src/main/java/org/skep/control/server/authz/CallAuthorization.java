@@ -13,6 +13,7 @@ import io.grpc.protobuf.ProtoUtils;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.control.access.Permission;
@@ -66,7 +67,7 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
                 .flatMap(cluster -> UserRules.find(cluster.getAccess(), caller.getUser()))
                 .map(user -> UserRules.role(user.getRole()))
                 .orElseThrow(() -> SkepException.user(
-                        "USER_REMOVED", "user '" + caller.getUser() + "' was removed from the swarm", ""));
+                        ErrorCodes.USER_REMOVED, "user '" + caller.getUser() + "' was removed from the swarm", ""));
     }
 
     /**

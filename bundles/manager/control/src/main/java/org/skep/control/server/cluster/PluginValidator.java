@@ -1,6 +1,7 @@
 package org.skep.control.server.cluster;
 
 import java.util.List;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.support.ControlErrors;
@@ -40,7 +41,7 @@ public final class PluginValidator {
             }
             if (other.getBundle().equals(requested.getBundle())) {
                 throw SkepException.state(
-                        "NAME_CONFLICT",
+                        ErrorCodes.NAME_CONFLICT,
                         "plugin " + other.getName() + " already provides the bundle "
                                 + ErrorValues.sanitize(requested.getBundle()),
                         "\"plugin update " + other.getName() + "\" installs another version");

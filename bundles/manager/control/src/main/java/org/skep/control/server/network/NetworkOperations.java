@@ -5,6 +5,7 @@ import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.network.NetworkDriver;
 import org.skep.api.network.PredefinedNetworks;
@@ -114,7 +115,7 @@ public final class NetworkOperations implements ControlMethods {
             Network network = ReferenceResolver.resolve("network", reference, tx.networks(), Names::of);
             if (network.getSpec().getAnnotations().getLabelsMap().containsKey(PredefinedNetworks.LABEL)) {
                 throw SkepException.state(
-                        "PREDEFINED_NETWORK",
+                        ErrorCodes.PREDEFINED_NETWORK,
                         "network " + Names.of(network) + " is predefined and cannot be removed",
                         "");
             }

@@ -2,6 +2,7 @@ package org.skep.control.server.node;
 
 import java.time.Instant;
 import java.util.Set;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.InUseCheck;
 import org.skep.pki.Blacklist;
@@ -36,11 +37,13 @@ record NodeRemover(Set<String> members, Instant now) {
         String name = Names.of(node);
         if (members.contains(node.getId())) {
             throw SkepException.state(
-                    "NODE_IS_MANAGER", "node " + name + " is a manager and cannot be removed", "demote it first");
+                    ErrorCodes.NODE_IS_MANAGER,
+                    "node " + name + " is a manager and cannot be removed",
+                    "demote it first");
         }
         if (node.getStatus().getState() == NodeStatus.State.READY && !force) {
             throw SkepException.state(
-                    "NODE_NOT_DOWN",
+                    ErrorCodes.NODE_NOT_DOWN,
                     "node " + name + " is not down and cannot be removed",
                     "run \"swarm leave\" on the node first, or use --force");
         }

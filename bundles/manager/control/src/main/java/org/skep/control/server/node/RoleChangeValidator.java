@@ -64,7 +64,7 @@ record RoleChangeValidator(View view, Optional<Consensus.Status> status) {
 
     private static SkepException lastManager(Node node, String hint) {
         return SkepException.state(
-                "LAST_MANAGER",
+                ErrorCodes.LAST_MANAGER,
                 "node " + Names.of(node) + " is the last manager of the swarm and cannot be demoted",
                 hint);
     }
@@ -88,7 +88,7 @@ record RoleChangeValidator(View view, Optional<Consensus.Status> status) {
         }
         if (!remaining.holds()) {
             throw SkepException.state(
-                    "QUORUM_LOSS",
+                    ErrorCodes.QUORUM_LOSS,
                     "node " + Names.of(node) + " cannot be demoted: of the " + remaining.voters()
                             + " managers left, " + remaining.reachable() + " can be reached and " + remaining.needed()
                             + " are needed",

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.content.ContentKind;
@@ -43,7 +44,7 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
     public StoredContent create(String id, Annotations annotations, ByteString data, Driver templating) {
         if (kind.table().apply(tx).named(annotations.getName()).isPresent()) {
             throw SkepException.state(
-                    "NAME_CONFLICT",
+                    ErrorCodes.NAME_CONFLICT,
                     kind.noun() + " " + annotations.getName() + " already exists",
                     "choose another name, or use \"" + kind.noun() + " update\"");
         }

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Services;
 import org.skep.control.server.ControlMethods;
@@ -171,7 +172,7 @@ public final class ServiceOperations implements ControlMethods {
             }
             if (service.getSpec().getModeCase() != spec.getModeCase()) {
                 throw SkepException.user(
-                        "MODE_CHANGE",
+                        ErrorCodes.MODE_CHANGE,
                         "service " + Names.of(service) + ": the mode cannot be changed",
                         "remove the service and create it again");
             }
@@ -212,7 +213,7 @@ public final class ServiceOperations implements ControlMethods {
         }
         if (!service.hasPreviousSpec()) {
             throw SkepException.state(
-                    "NO_PREVIOUS_SPEC",
+                    ErrorCodes.NO_PREVIOUS_SPEC,
                     "service " + Names.of(service) + " has no previous specification to roll back to",
                     "");
         }

@@ -29,7 +29,7 @@ import org.skep.store.View;
  * Compares objects that came from Docker swarm mode with their Compose file. Docker's client converts a file to a
  * specification that differs from Skep's in the order of lists, in defaults and in empty messages.
  */
-final class MigratedSpecs {
+public final class MigratedSpecs {
     /** The lists whose order depends on the program that converted the Compose file. */
     private static final Set<String> UNORDERED = Set.of(
             "env",
@@ -48,7 +48,7 @@ final class MigratedSpecs {
     private MigratedSpecs() {}
 
     /** Returns the requested specification, with each part that is equivalent to the current part left as it is. */
-    static ServiceSpec keepEquivalentParts(ServiceSpec current, ServiceSpec requested, View view) {
+    public static ServiceSpec keepEquivalentParts(ServiceSpec current, ServiceSpec requested, View view) {
         ServiceSpec.Builder merged = requested.toBuilder();
         if (canonicalTask(current, view).equals(canonicalTask(requested, view))) {
             merged.setTask(current.getTask());

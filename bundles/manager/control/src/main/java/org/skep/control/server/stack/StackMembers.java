@@ -23,12 +23,12 @@ public record StackMembers(String stack, View view) {
         return filterMembers(view.services().all(), service -> service.getSpec().getAnnotations());
     }
 
-    List<Network> networks() {
+    public List<Network> networks() {
         return filterMembers(view.networks().all(), network -> network.getSpec().getAnnotations());
     }
 
     /** Returns the first versions of the stack's secrets or configs. */
-    <T extends Message> List<StoredContent> contents(ContentKind<T> kind) {
+    public <T extends Message> List<StoredContent> contents(ContentKind<T> kind) {
         return filterMembers(
                 kind.table().apply(view).all().stream().map(kind.read()).toList(), StoredContent::annotations);
     }

@@ -30,7 +30,6 @@ import org.skep.protocol.Network;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.ControlGrpc;
-import org.skep.protocol.control.MigrationWrite;
 import org.skep.protocol.control.StackChangeList;
 import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.control.StackRevisionList;
@@ -101,10 +100,6 @@ public final class StackOperations implements ControlMethods {
                         .build());
     }
 
-    MigrationWriter migrationWriter(MigrationWrite request) {
-        return new MigrationWriter(request, networks, volumes, serviceWriter);
-    }
-
     public static StackChangeList toChunk(List<StackChange> changes) {
         return StackChangeList.newBuilder().addAllChanges(changes).build();
     }
@@ -114,7 +109,7 @@ public final class StackOperations implements ControlMethods {
      *
      * @param rollbackTo the number of the revision that is restored; 0 for a normal deploy
      */
-    record DeployRequest(String stack, StackSpec spec, boolean prune, Requester by, long rollbackTo) {}
+    public record DeployRequest(String stack, StackSpec spec, boolean prune, Requester by, long rollbackTo) {}
 
     public List<StackChange> deploy(DeployRequest request, boolean dryRun) {
         StackValidator.check(request.stack(), request.spec());

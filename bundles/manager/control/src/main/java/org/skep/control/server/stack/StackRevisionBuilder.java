@@ -23,12 +23,12 @@ import org.skep.store.Revisions;
  * Builds the revision of a partial deploy, which names only some of the stack's services and leaves the others
  * unchanged.
  */
-record StackRevisionBuilder(StackMembers members) {
+public record StackRevisionBuilder(StackMembers members) {
 
     /**
      * Adds the unchanged objects of the previous revision, so that a rollback to the new revision does not remove them.
      */
-    StackSpec build(StackSpec deployed) {
+    public StackSpec build(StackSpec deployed) {
         StackSpec before = Revisions.of(members.view(), Revisions.ofStack(members.stack())).stream()
                 .findFirst()
                 .map(Revision::getStack)

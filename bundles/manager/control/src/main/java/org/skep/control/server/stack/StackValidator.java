@@ -13,7 +13,7 @@ import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.stack.StackSpec;
 
 /** Validates a stack specification without reading the cluster state. */
-final class StackValidator {
+public final class StackValidator {
 
     /** The largest gRPC message that other managers accept. */
     private static final int MAX_MESSAGE_BYTES = 4_000_000;
@@ -22,7 +22,7 @@ final class StackValidator {
 
     private StackValidator() {}
 
-    static void check(String stack, StackSpec spec) {
+    public static void check(String stack, StackSpec spec) {
         NameValidator.checkDnsLabel("stack", stack);
         checkSize(stack, spec);
         spec.getSecretsList().forEach(secret -> {
@@ -42,7 +42,7 @@ final class StackValidator {
                         }));
     }
 
-    static void checkSize(String stack, StackSpec spec) {
+    public static void checkSize(String stack, StackSpec spec) {
         if (spec.getSerializedSize() > MAX_MESSAGE_BYTES) {
             throw SkepException.user(
                     "TOO_LARGE",

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
+import org.skep.api.util.Backoff;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.View;
@@ -19,7 +20,7 @@ public final class LocationSchedule {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
     /** Measuring reads every directory, so the interval for a location doubles up to this limit. */
-    private static final Duration MAX_INTERVAL = Duration.ofMinutes(10);
+    private static final Backoff INTERVALS = new Backoff(INTERVAL, Duration.ofMinutes(10));
 
     private static final Logger LOG = LoggerFactory.getLogger(LocationSchedule.class);
 
@@ -79,10 +80,10 @@ public final class LocationSchedule {
                 Schedule schedule = previous.getOrDefault(key, new Schedule(Instant.MIN, INTERVAL));
                 if (VolumeLease.isIdle(volume) && !clock.instant().isBefore(schedule.next())) {
                     boolean done = visitor.visit(volume, location);
-                    Duration interval = done ? schedule.interval().multipliedBy(2) : schedule.interval();
+
                     schedule = new Schedule(
                             clock.instant().plus(schedule.interval()),
-                            interval.compareTo(MAX_INTERVAL) < 0 ? interval : MAX_INTERVAL);
+                            done ? INTERVALS.next(schedule.interval()) : schedule.interval());
                 }
                 schedules.put(key, schedule);
             }

@@ -306,7 +306,7 @@ public final class VolumeOperations implements ControlMethods {
                     ? "other options"
                     : "the driver " + driver.getName();
             throw SkepException.state(
-                    "NAME_CONFLICT",
+                    ErrorCodes.NAME_CONFLICT,
                     "volume " + Names.of(existing) + " already exists with " + difference
                             + ": name conflicts with an existing object",
                     "choose another name");

@@ -7,6 +7,7 @@ import com.github.dockerjava.api.exception.UnauthorizedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.RegistryCredentials;
 import org.skep.api.runtime.ResolvedImage;
@@ -73,12 +74,13 @@ public record RegistryClient(EngineGateway engine) {
                     ? credentials
                     : new RegistryCredentials(credentials.server(), credentials.user(), "", token);
         } catch (UnauthorizedException e) {
-            throw SkepException.user("LOGIN_REFUSED", "the registry refuses the login: " + EngineErrors.toLine(e), "");
+            throw SkepException.user(
+                    ErrorCodes.LOGIN_REFUSED, "the registry refuses the login: " + EngineErrors.toLine(e), "");
         } catch (DockerException e) {
             // Engines report a failed basic authentication as a generic error.
             if (EngineErrors.toLine(e).contains("status: 401")) {
                 throw SkepException.user(
-                        "LOGIN_REFUSED", "the registry refuses the login: wrong user name or password", "");
+                        ErrorCodes.LOGIN_REFUSED, "the registry refuses the login: wrong user name or password", "");
             }
             throw SkepException.external("LOGIN_FAILED", "the login failed: " + EngineErrors.toLine(e), "", e);
         }

@@ -1,4 +1,4 @@
-package org.skep.agent;
+package org.skep.agent.support;
 
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -50,14 +50,14 @@ public final class DriverRegistry {
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
             target = "(skep.driver=*)")
-    void addVolumeDriver(VolumeDriver driver, Map<String, Object> properties) {
+    public void addVolumeDriver(VolumeDriver driver, Map<String, Object> properties) {
         synchronized (this) {
             volumeDrivers.put(name(properties), driver);
         }
         notifyListeners();
     }
 
-    void removeVolumeDriver(VolumeDriver driver, Map<String, Object> properties) {
+    public void removeVolumeDriver(VolumeDriver driver, Map<String, Object> properties) {
         synchronized (this) {
             volumeDrivers.remove(name(properties), driver);
         }
@@ -68,7 +68,7 @@ public final class DriverRegistry {
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
             target = "(skep.driver=*)")
-    void addNetworkDriver(NetworkDriver driver, Map<String, Object> properties) {
+    public void addNetworkDriver(NetworkDriver driver, Map<String, Object> properties) {
         synchronized (this) {
             networkDrivers.put(name(properties), driver);
             seenNetworkDrivers.add(name(properties));
@@ -76,7 +76,7 @@ public final class DriverRegistry {
         notifyListeners();
     }
 
-    void removeNetworkDriver(NetworkDriver driver, Map<String, Object> properties) {
+    public void removeNetworkDriver(NetworkDriver driver, Map<String, Object> properties) {
         synchronized (this) {
             networkDrivers.remove(name(properties), driver);
         }
@@ -92,7 +92,7 @@ public final class DriverRegistry {
         notifyListeners();
     }
 
-    void unsetRuntime(NodeRuntime value) {
+    public void unsetRuntime(NodeRuntime value) {
         synchronized (this) {
             if (runtime == value) {
                 runtime = null;
@@ -161,7 +161,7 @@ public final class DriverRegistry {
     }
 
     /** @return an action that removes the listener */
-    Runnable onChange(Runnable listener) {
+    public Runnable onChange(Runnable listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }

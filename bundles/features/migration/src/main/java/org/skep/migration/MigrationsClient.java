@@ -1,10 +1,9 @@
-package org.skep.control.client;
+package org.skep.migration;
 
 import static org.skep.control.LeaderStub.reference;
 
 import java.util.List;
-import org.skep.control.LeaderStub;
-import org.skep.control.Migrations;
+import org.skep.control.LeaderCalls;
 import org.skep.protocol.control.EngineReportList;
 import org.skep.protocol.control.GetMigrationRequest;
 import org.skep.protocol.control.MigrationRecord;
@@ -14,16 +13,16 @@ import org.skep.protocol.reach.EngineQuery;
 import org.skep.protocol.reach.EngineReport;
 
 /** Implements {@link Migrations} with calls to the leader. */
-record MigrationsClient(LeaderStub api) implements Migrations {
+record MigrationsClient(LeaderCalls calls) implements Migrations {
 
     @Override
     public MigrationRecord journal() {
-        return api.call(leader -> leader.getMigration(GetMigrationRequest.getDefaultInstance()));
+        return calls.leader().call(leader -> leader.getMigration(GetMigrationRequest.getDefaultInstance()));
     }
 
     @Override
     public List<String> write(MigrationWrite write) {
-        return api.call(leader -> leader.writeMigration(write)).getProblemsList();
+        return calls.leader().call(leader -> leader.writeMigration(write)).getProblemsList();
     }
 
     @Override
@@ -32,11 +31,11 @@ record MigrationsClient(LeaderStub api) implements Migrations {
                 .setKind(kind)
                 .addAllNodeIds(nodeIds)
                 .build();
-        return api.list(leader -> leader.queryEngines(request), EngineReportList::getReportsList);
+        return calls.leader().list(leader -> leader.queryEngines(request), EngineReportList::getReportsList);
     }
 
     @Override
     public void leaveSwarmMode(String nodeId) {
-        api.call(leader -> leader.leaveSwarmMode(reference(nodeId)));
+        calls.leader().call(leader -> leader.leaveSwarmMode(reference(nodeId)));
     }
 }

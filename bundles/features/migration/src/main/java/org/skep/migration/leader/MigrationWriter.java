@@ -1,4 +1,4 @@
-package org.skep.control.server.stack;
+package org.skep.migration.leader;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -20,6 +20,10 @@ import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.secret.ContentWriter;
 import org.skep.control.server.service.ServiceResolver;
 import org.skep.control.server.service.ServiceWriter;
+import org.skep.control.server.stack.DryRunAbort;
+import org.skep.control.server.stack.StackMembers;
+import org.skep.control.server.stack.StackRevisionBuilder;
+import org.skep.control.server.stack.StackValidator;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.control.support.ControlErrors;

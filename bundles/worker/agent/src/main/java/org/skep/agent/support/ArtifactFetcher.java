@@ -1,4 +1,4 @@
-package org.skep.agent;
+package org.skep.agent.support;
 
 import com.google.protobuf.ByteString;
 import java.util.concurrent.TimeUnit;

@@ -1,4 +1,4 @@
-package org.skep.agent.task;
+package org.skep.agent.state;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
@@ -10,7 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import org.skep.agent.BootId;
+import org.skep.agent.support.BootId;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.node.SwarmMembership;
 import org.skep.protocol.worker.WorkerTask;

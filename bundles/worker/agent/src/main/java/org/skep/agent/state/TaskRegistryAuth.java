@@ -1,6 +1,6 @@
-package org.skep.agent.task;
+package org.skep.agent.state;
 
-import org.skep.agent.DependencyUnavailableException;
+import org.skep.agent.support.DependencyUnavailableException;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.worker.WorkerTask;
@@ -9,7 +9,7 @@ import org.skep.protocol.worker.WorkerTask;
  * Handles the registry credentials of a task. They arrive with the task, are needed until the task is prepared, and are
  * never written to disk.
  */
-final class TaskRegistryAuth {
+public final class TaskRegistryAuth {
 
     private TaskRegistryAuth() {}
 
@@ -18,7 +18,7 @@ final class TaskRegistryAuth {
      *
      * @return whether the credentials changed and are still needed
      */
-    static boolean update(TaskRecord record, Task assigned) {
+    public static boolean update(TaskRecord record, Task assigned) {
         String receivedAuth = registryAuth(assigned);
         boolean differs = record.content().getLacksCredentials() || !receivedAuth.equals(registryAuth(record.task()));
         boolean needsUpdate = differs && record.status().getState().getNumber() < TaskState.READY_VALUE;
@@ -36,14 +36,14 @@ final class TaskRegistryAuth {
     }
 
     /** @throws DependencyUnavailableException if the credentials were lost in a daemon restart */
-    static void requirePresent(WorkerTask task) {
+    public static void requirePresent(WorkerTask task) {
         if (task.getLacksCredentials()) {
             throw new DependencyUnavailableException("waiting for a manager to resend the registry credentials");
         }
     }
 
     /** Returns the record to store on disk: without the credentials, and with {@code lacks_credentials} set instead. */
-    static WorkerTask withoutAuth(WorkerTask task) {
+    public static WorkerTask withoutAuth(WorkerTask task) {
         if (registryAuth(task.getTask()).isEmpty()) {
             return task;
         }

@@ -1,5 +1,6 @@
-package org.skep.control.server.stack;
+package org.skep.migration.leader;
 
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,9 +9,16 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.control.server.ControlMethods;
+import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeFanOut;
+import org.skep.control.server.network.NetworkOperations;
+import org.skep.control.server.network.RoutingMeshValidator;
+import org.skep.control.server.service.PlacementStrategyRegistry;
+import org.skep.control.server.service.ServiceWriter;
+import org.skep.control.server.volume.VolumeMountValidator;
+import org.skep.control.server.volume.VolumeOperations;
 import org.skep.control.support.ControlErrors;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Names;
@@ -31,12 +39,25 @@ import org.skep.store.View;
 
 /** Serves the Control API calls of {@code swarm migrate}. */
 @Component
-public record MigrationOperations(ManagerStore store, StackOperations stacks) implements ControlMethods {
+public final class MigrationOperations implements ControlMethods {
+
+    private final ManagerStore store;
+    private final NetworkOperations networks;
+    private final VolumeOperations volumes;
+    private final ServiceWriter serviceWriter;
 
     @Activate
-    public MigrationOperations(@Reference ManagerStore store, @Reference StackOperations stacks) {
+    public MigrationOperations(
+            @Reference ManagerStore store,
+            @Reference NetworkOperations networks,
+            @Reference VolumeOperations volumes,
+            @Reference PlacementStrategyRegistry strategies,
+            @Reference ManagerDriverRegistry drivers) {
         this.store = store;
-        this.stacks = stacks;
+        this.networks = networks;
+        this.volumes = volumes;
+        this.serviceWriter = new ServiceWriter(
+                strategies, new RoutingMeshValidator(drivers), new VolumeMountValidator(drivers), Clock.systemUTC());
     }
 
     @Override
@@ -62,7 +83,8 @@ public record MigrationOperations(ManagerStore store, StackOperations stacks) im
 
     List<String> write(MigrationWrite request) {
         store.requireLeader();
-        List<String> problems = new ArrayList<>(stacks.migrationWriter(request).write(store));
+        List<String> problems =
+                new ArrayList<>(new MigrationWriter(request, networks, volumes, serviceWriter).write(store));
         if (request.getDryRun()) {
             problems.addAll(findHiddenVolumes(request.getCreate().getVolumesList()));
         }

@@ -1,4 +1,4 @@
-package org.skep.agent;
+package org.skep.agent.support;
 
 import java.io.IOException;
 import java.nio.file.Files;

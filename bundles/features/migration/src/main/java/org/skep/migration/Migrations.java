@@ -1,4 +1,4 @@
-package org.skep.control;
+package org.skep.migration;
 
 import java.util.List;
 import org.skep.protocol.control.MigrationRecord;
@@ -7,7 +7,7 @@ import org.skep.protocol.reach.EngineQuery;
 import org.skep.protocol.reach.EngineReport;
 
 /** The operations that {@code swarm migrate} needs. All of them require an admin. */
-public interface Migrations {
+interface Migrations {
 
     /** Returns the journal of the current or last migration. */
     MigrationRecord journal();

@@ -1,4 +1,4 @@
-package org.skep.control.server.stack;
+package org.skep.migration.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.control.server.ManagerFixture.assertRefused;
@@ -13,6 +13,8 @@ import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.service.PlacementStrategyRegistry;
+import org.skep.control.server.stack.MigratedSpecs;
+import org.skep.control.server.stack.StackOperations;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Cluster;
@@ -52,7 +54,12 @@ class MigrationOperationsTest {
             new VolumeOperations(manager.access, manager.drivers),
             new PlacementStrategyRegistry(),
             manager.drivers);
-    private final MigrationOperations migrations = new MigrationOperations(manager.access, stacks);
+    private final MigrationOperations migrations = new MigrationOperations(
+            manager.access,
+            new NetworkOperations(manager.access, manager.drivers),
+            new VolumeOperations(manager.access, manager.drivers),
+            new PlacementStrategyRegistry(),
+            manager.drivers);
 
     @BeforeEach
     void createCluster() {

@@ -1,4 +1,4 @@
-package org.skep.agent.task;
+package org.skep.agent.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

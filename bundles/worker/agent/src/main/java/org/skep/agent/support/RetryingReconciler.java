@@ -1,4 +1,4 @@
-package org.skep.agent;
+package org.skep.agent.support;
 
 import java.time.Duration;
 import java.util.Optional;

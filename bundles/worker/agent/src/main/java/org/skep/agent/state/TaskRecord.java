@@ -1,4 +1,4 @@
-package org.skep.agent.task;
+package org.skep.agent.state;
 
 import java.util.function.UnaryOperator;
 import org.skep.protocol.Task;
@@ -24,7 +24,7 @@ public final class TaskRecord {
         return content().getTask();
     }
 
-    TaskStatus status() {
+    public TaskStatus status() {
         return task().getStatus();
     }
 
@@ -36,7 +36,7 @@ public final class TaskRecord {
         }
     }
 
-    synchronized void setStatus(TaskStatus status) {
+    public synchronized void setStatus(TaskStatus status) {
         boolean stateChanged = status.getState() != status().getState();
         update(builder -> {
             builder.getTaskBuilder().setStatus(status);
@@ -44,17 +44,17 @@ public final class TaskRecord {
         });
     }
 
-    String currentBootId() {
+    public String currentBootId() {
         return store.bootId();
     }
 
     /** Whether the host has rebooted since the task entered its current state. */
-    boolean hostRestarted() {
+    public boolean hostRestarted() {
         String recordedBootId = content().getBootId();
         return !recordedBootId.isEmpty() && !recordedBootId.equals(store.bootId());
     }
 
-    synchronized void delete() {
+    public synchronized void delete() {
         store.delete(content.getTask().getId());
     }
 }

@@ -1,0 +1,106 @@
+package org.skep.itests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.itests.cluster.support.SwarmFixture.countProcesses;
+import static org.skep.itests.cluster.support.SwarmFixture.eventually;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.VirtualHost;
+import org.skep.itests.hosts.VirtualHosts;
+
+/** Stops all feature bundles of a running swarm in the middle of a volume's move, and starts them again. */
+class FeatureBundlesIT {
+
+    /** One command of each bundle. */
+    private static final Map<String, String> COMMANDS = Map.of(
+            "org.skep.volumes", "volume snapshots data",
+            "org.skep.plugin.host", "plugin ps org.skep.jobs",
+            "org.skep.migration", "swarm migrate --dry-run",
+            "org.skep.compose.projects", "compose ls",
+            "org.skep.provisioning", "node rm --wipe host2",
+            "org.skep.builds", "stack deploy --build shop -");
+
+    private static final String HELD_RSYNC = "sleep 90077";
+
+    @RegisterExtension
+    static final VirtualHosts hosts = VirtualHosts.of(2).withEngines();
+
+    private final VirtualHost manager = hosts.get(1);
+    private final VirtualHost worker = hosts.get(2);
+
+    @Test
+    void servicesRunWhileFeaturesAreStoppedAndInterruptedWorkContinues() throws IOException {
+        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
+        SwarmFixture swarm = SwarmFixture.of(List.of(manager), List.of(worker));
+        worker.engine()
+                .docker("run", "--rm", "--network", "none", "-v", "data:/d", "busybox", "sh", "-c", "echo 1 >/d/rows")
+                .expectSuccess();
+        swarm.skep("service create -q --name db --mount src=data,dst=/d --stop-signal KILL busybox sleep 9999");
+        swarm.skep("alert silence --for 1h node-down");
+        String silences = swarm.skep("alert silences -q");
+        Set<String> tasks = swarm.awaitRunning("db", 1, manager);
+
+        Path hold = holdRsync(manager);
+        swarm.skep("volume move --detach data --to host1");
+        eventually("the copy has started", () -> countProcesses(manager, HELD_RSYNC) > 0);
+        changeBundles("stop", manager, worker);
+
+        assertThat(countProcesses(manager, HELD_RSYNC))
+                .as("processes of the stopped bundle")
+                .isZero();
+        COMMANDS.forEach(
+                (bundle, command) -> assertThat(manager.skep(command).expect(1).err())
+                        .as("%s without %s", command, bundle)
+                        .contains("is stopped", "bundle start"));
+        assertThat(swarm.runningTasks("db")).isEqualTo(tasks);
+        swarm.skep("service update -q --update-monitor 0s --force db");
+        assertThat(swarm.awaitRunning("db", 1, manager)).isNotEqualTo(tasks);
+        swarm.skep("task exec db.1 sh -c 'echo 2 >>/d/rows'");
+        swarm.skep("service create -q --name new --mount src=new,dst=/d --stop-signal KILL busybox sleep 9999");
+
+        Files.delete(hold);
+        changeBundles("start", worker, manager);
+
+        swarm.awaitRunning("db", 1, worker);
+        assertThat(swarm.skep("task exec db.1 cat /d/rows").lines()).containsExactly("1", "2");
+        assertThat(swarm.skep("alert silences -q"))
+                .as("the data of a plug-in")
+                .isNotBlank()
+                .isEqualTo(silences);
+        swarm.skep("compose ls");
+    }
+
+    /** Makes copies on the host hang until the returned file is deleted. */
+    private static Path holdRsync(VirtualHost host) throws IOException {
+        Path hold = Files.createFile(host.home().resolve("hold"));
+        Path real = host.home().resolve("rsync");
+        Path wrapper = Files.writeString(host.home().resolve("held-rsync"), """
+                #!/bin/sh
+                [ "$1" = --version ] || [ ! -e %s ] || exec %s
+                exec %s "$@"
+                """.formatted(hold, HELD_RSYNC, real));
+        host.run(
+                        "sh",
+                        "-c",
+                        "cp /usr/bin/rsync $0 && chmod +x $1 && mount --bind $1 /usr/bin/rsync",
+                        real.toString(),
+                        wrapper.toString())
+                .expectSuccess();
+        return hold;
+    }
+
+    private static void changeBundles(String action, VirtualHost... inOrder) {
+        for (VirtualHost host : inOrder) {
+            COMMANDS.keySet().forEach(bundle -> host.skep("bundle " + action + " " + bundle)
+                    .expectSuccess());
+        }
+    }
+}
