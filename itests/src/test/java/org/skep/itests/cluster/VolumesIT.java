@@ -196,6 +196,32 @@ class VolumesIT {
                 .isNotEmptyFile();
     }
 
+    @Test
+    void servicesRunAndMovesWaitWhileTheBundleIsStopped() {
+        inVolume(first, "waiting", "echo rows >/d/f");
+        hosts.all().forEach(host -> host.skep("bundle stop org.skep.volumes").expectSuccess());
+        try {
+            swarm.skep("service create -q --name app --constraint node.role==worker --mount src=waiting,dst=/d"
+                    + " --mount src=new,dst=/new" + IDLE);
+            manager.skep("bundle start org.skep.volumes").expectSuccess();
+            assertThat(manager.skep("volume move waiting --to host3").expect(1).err())
+                    .contains("node host2", "is stopped", "bundle start");
+
+            manager.skep("bundle stop org.skep.volumes").expectSuccess();
+            swarm.skep("node drain host2");
+            swarm.skep("service update -q --force app");
+            assertThat(inTask("app", "cat /d/f")).isEqualTo("rows");
+
+            List.of(first, second, manager)
+                    .forEach(host -> host.skep("bundle start org.skep.volumes").expectSuccess());
+            swarm.awaitRunning("app", 1, first);
+            assertThat(inTask("app", "cat /d/f")).isEqualTo("rows");
+        } finally {
+            hosts.all().forEach(host -> host.skep("bundle start org.skep.volumes"));
+            swarm.skep("node update --availability active host2");
+        }
+    }
+
     private static String inDirectory(VirtualHost host, String script) {
         return host.run(
                         "sh",
