@@ -35,7 +35,16 @@ class ArchitectureIT {
             Map.entry("org.skep.plugin.host", Set.of("protocol", "api", "store", "control", "control.server")),
             Map.entry(
                     "org.skep.volumes",
-                    Set.of("protocol", "api", "store", "control", "control.server", "agent", "docker.json", "shell", "template")),
+                    Set.of(
+                            "protocol",
+                            "api",
+                            "store",
+                            "control",
+                            "control.server",
+                            "agent",
+                            "docker.json",
+                            "shell",
+                            "template")),
             Map.entry("org.skep.allocator", Set.of("protocol", "api", "store")),
             Map.entry("org.skep.scheduler", Set.of("protocol", "api", "store")),
             Map.entry("org.skep.orchestrator", Set.of("protocol", "api", "store")),

@@ -335,6 +335,12 @@ class ImagesIT {
                     .contains("no other reachable manager has", "image skep.internal/");
         }
 
+        List.of(holder, other)
+                .forEach(host -> host.skep("bundle stop org.skep.plugin.host").expectSuccess());
+        assertThat(holder.skep("node demote self").expect(1).err()).contains("bundle start org.skep.plugin.host");
+        List.of(holder, other)
+                .forEach(host -> host.skep("bundle start org.skep.plugin.host").expectSuccess());
+
         holder.skep("plugin set images reserve=2g").expectSuccess();
         eventually("the demotion is accepted", () -> {
             other.skep("node demote " + holder.name()).expectSuccess();

@@ -98,9 +98,14 @@ class IngressIT {
         AtomicBoolean stop = new AtomicBoolean();
         CompletableFuture<List<String>> statuses = CompletableFuture.supplyAsync(() -> requestUntil(stop));
         try {
+            hosts.all().forEach(host -> host.skep("bundle stop org.skep.plugin.host")
+                    .expectSuccess());
             swarm.skep("service update --detach --image web:v2 --update-order start-first --update-parallelism 2"
-                    + " --update-monitor 0s --route-add www.shop.test,redirect=shop.test web");
+                    + " --update-monitor 0s web");
             awaitBothTasks("v2");
+            hosts.all().forEach(host -> host.skep("bundle start org.skep.plugin.host")
+                    .expectSuccess());
+            swarm.skep("service update --detach --route-add www.shop.test,redirect=shop.test web");
 
             String first = presentedCertificate();
             swarm.skep("certificate renew " + SITE);
