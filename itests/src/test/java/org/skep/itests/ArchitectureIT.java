@@ -84,6 +84,7 @@ class ArchitectureIT {
                             "rpc",
                             "agent",
                             "control",
+                            "control.server",
                             "docker.json",
                             "http",
                             "shell",

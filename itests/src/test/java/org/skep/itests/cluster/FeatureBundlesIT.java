@@ -44,7 +44,7 @@ class FeatureBundlesIT {
                 .docker("run", "--rm", "--network", "none", "-v", "data:/d", "busybox", "sh", "-c", "echo 1 >/d/rows")
                 .expectSuccess();
         swarm.skep("service create -q --name db --mount src=data,dst=/d --stop-signal KILL busybox sleep 9999");
-        swarm.skep("alert silence --for 1h node-down");
+        swarm.skep("alert silence --for 1h node-down/host9");
         String silences = swarm.skep("alert silences -q");
         Set<String> tasks = swarm.awaitRunning("db", 1, manager);
 
@@ -60,6 +60,18 @@ class FeatureBundlesIT {
                 (bundle, command) -> assertThat(manager.skep(command).expect(1).err())
                         .as("%s without %s", command, bundle)
                         .contains("is stopped", "bundle start"));
+        assertThat(manager.skep("notifier create --type webhook --url http://127.0.0.1:1/hunter2 hook")
+                        .expect(1)
+                        .err())
+                .contains("missing dependency");
+        assertThat(manager.run(
+                                "grep",
+                                "-rh",
+                                "notifier create",
+                                manager.state().resolve("log").toString())
+                        .expectSuccess())
+                .as("the audit log")
+                .doesNotContain("hunter2");
         assertThat(swarm.runningTasks("db")).isEqualTo(tasks);
         swarm.skep("service update -q --update-monitor 0s --force db");
         assertThat(swarm.awaitRunning("db", 1, manager)).isNotEqualTo(tasks);

@@ -67,7 +67,7 @@ public final class FakeCommands implements CommandProvider {
     }
 
     @Override
-    public List<CommandEntry> stoppedEntries() {
+    public List<CommandEntry> unavailableEntries() {
         return stopped;
     }
 

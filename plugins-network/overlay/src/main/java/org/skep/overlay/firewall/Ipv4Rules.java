@@ -15,7 +15,6 @@ import org.skep.overlay.config.ContainerAddresses;
 import org.skep.overlay.config.DataPlaneConfig;
 import org.skep.overlay.config.MacAddresses;
 import org.skep.overlay.config.OverlayNetwork;
-import org.skep.overlay.config.RoutingMarks;
 import org.skep.overlay.firewall.NftablesTable.Chain;
 import org.skep.overlay.firewall.NftablesTable.Elements;
 import org.skep.overlay.host.HostSystem;
@@ -252,7 +251,7 @@ final class Ipv4Rules {
             if (overlay.ingress()) {
                 // Apply source NAT to clients whose address is in one of the task's subnets. The task would otherwise
                 // send its reply to that subnet instead of back through the ingress network.
-                postroutingRules.add("ct mark & " + RoutingMarks.MARK + " == 0 ct status dnat ip saddr { "
+                postroutingRules.add("ct mark & " + PolicyRouting.MARK + " == 0 ct status dnat ip saddr { "
                         + String.join(", ", clientRangesNeedingSnat(services)) + " }" + snatToHost);
             }
         }
@@ -275,7 +274,7 @@ final class Ipv4Rules {
                 "filter hook forward priority -5",
                 config.ingress().stream()
                         .map(ingress -> "oifname \"%1$s\" iifname != \"%1$s\" meta mark & %2$s == 0 drop"
-                                .formatted(ingress.bridge(), RoutingMarks.MARK))
+                                .formatted(ingress.bridge(), PolicyRouting.MARK))
                         .toList());
     }
 

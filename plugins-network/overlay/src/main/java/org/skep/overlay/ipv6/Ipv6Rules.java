@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.skep.overlay.config.ContainerAddresses;
-import org.skep.overlay.config.RoutingMarks;
 import org.skep.overlay.firewall.NftablesTable;
 import org.skep.overlay.firewall.NftablesTable.Chain;
 import org.skep.overlay.firewall.NftablesTable.Elements;
+import org.skep.overlay.firewall.RoutingMarks;
 
 /**
  * Builds the nftables table that load-balances IPv6 virtual IPs to tasks, as {@code Ipv4Rules} does for IPv4. It does

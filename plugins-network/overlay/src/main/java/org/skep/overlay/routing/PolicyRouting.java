@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.overlay.config.OverlayNetwork;
-import org.skep.overlay.config.RoutingMarks;
 import org.skep.overlay.host.HostSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,9 +16,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the subnets of overlay networks, and this host's IPv4 addresses on them, out of the host's main and local
  * routing tables, because real machines may have the same addresses. The routes are in a separate table. Only packets
- * that {@link RoutingMarks} has marked, or that come from {@link #SOURCE}, use that table. Not thread-safe.
+ * that {@code RoutingMarks} has marked, or that come from {@link #SOURCE}, use that table. Not thread-safe.
  */
 public final class PolicyRouting {
+
+    /** In a packet's mark: use the overlay routing table. In a connection's mark: the connection came from an overlay network. */
+    public static final String MARK = "0x1000000";
 
     /**
      * The link-local address from which skepd connects to tasks. Tasks see the host's address on their network instead.
@@ -39,7 +41,7 @@ public final class PolicyRouting {
      */
     private static final String RP_FILTER_LOOSE = "2";
 
-    private static final Rule MARKED = new Rule(5100, "fwmark " + RoutingMarks.MARK + "/" + RoutingMarks.MARK);
+    private static final Rule MARKED = new Rule(5100, "fwmark " + MARK + "/" + MARK);
     private static final Rule FROM_SOURCE = new Rule(5101, "from " + SOURCE + " iif lo");
 
     /**
@@ -113,7 +115,7 @@ public final class PolicyRouting {
     }
 
     /**
-     * Moves the routes of new networks to the overlay routing table. Call this after the rules of {@link RoutingMarks}
+     * Moves the routes of new networks to the overlay routing table. Call this after the rules of {@code RoutingMarks}
      * are in force, so that traffic continues while the routes move.
      */
     public void write(Collection<OverlayNetwork> overlays) throws InterruptedException {
@@ -163,7 +165,7 @@ public final class PolicyRouting {
      * yet, so replies would not reach the tasks.
      */
     private void markOpenConnections(Family family, String subnet) throws InterruptedException {
-        String mark = RoutingMarks.MARK + "/" + RoutingMarks.MARK;
+        String mark = MARK + "/" + MARK;
         try {
             host.run(
                     "", "conntrack", "-U", "-f", family == Family.IPV4 ? "ipv4" : "ipv6", "-s", subnet, "--mark", mark);

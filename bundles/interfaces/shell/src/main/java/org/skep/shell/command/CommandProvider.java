@@ -8,8 +8,8 @@ public interface CommandProvider {
     /** Returns the commands of all bundles. The same list instance is returned until a command is added or removed. */
     List<CommandEntry> entries();
 
-    /** Returns the commands of stopped bundles. Opening such a command fails with an error that names the bundle. */
-    List<? extends CommandEntry> stoppedEntries();
+    /** Returns the commands of stopped bundles, and those that lack a dependency. Opening such a command fails. */
+    List<? extends CommandEntry> unavailableEntries();
 
     /** Returns the current values for a class named in picocli's {@code completionCandidates}. */
     List<String> candidates(Class<?> type);

@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
@@ -17,6 +19,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferenceScope;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.skep.api.command.Candidates;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Role;
@@ -34,13 +38,15 @@ public final class CommandRegistry implements CommandProvider {
     static final String NAME_PROPERTY = "skep.command.name";
 
     private final BundleContext context;
+    private final ServiceComponentRuntime components;
     private final Map<ServiceReference<ShellCommand>, PooledCommand> commands = new ConcurrentSkipListMap<>();
     private final Map<String, ComponentServiceObjects<Candidates>> candidates = new ConcurrentHashMap<>();
     private volatile List<CommandEntry> entries = List.of();
 
     @Activate
-    public CommandRegistry(BundleContext context) {
+    public CommandRegistry(BundleContext context, @Reference ServiceComponentRuntime components) {
         this.context = context;
+        this.components = components;
     }
 
     @Reference(
@@ -102,8 +108,28 @@ public final class CommandRegistry implements CommandProvider {
     }
 
     @Override
-    public List<? extends CommandEntry> stoppedEntries() {
-        return StoppedComponent.all(context);
+    public List<? extends CommandEntry> unavailableEntries() {
+        Set<String> available = entries.stream().map(CommandEntry::name).collect(Collectors.toSet());
+        List<CommandEntry> unavailable = new ArrayList<>(StoppedComponent.all(context));
+        for (ComponentDescriptionDTO component : components.getComponentDescriptionDTOs()) {
+            List<String> names = toStringList(component.properties.get(NAME_PROPERTY));
+            if (!names.isEmpty() && !available.contains(names.get(0))) {
+                unavailable.add(new UnsatisfiedCommand(names));
+            }
+        }
+        return unavailable;
+    }
+
+    private record UnsatisfiedCommand(List<String> names) implements CommandEntry {
+        @Override
+        public Role role() {
+            return Role.VIEWER;
+        }
+
+        @Override
+        public Lease open() {
+            throw PooledCommand.unavailable(name());
+        }
     }
 
     @Override

@@ -28,13 +28,14 @@ final class CommandMasker {
     /** Commands whose argument is another command line. */
     private static final Set<String> WRAPPER_COMMANDS = Set.of("watch", "complete");
 
-    private final CommandIndex commandIndex;
+    private final Function<List<String>, Optional<CommandIndex.Match>> commands;
     private final Function<CommandIndex.Match, Optional<DeclaredSecrets>> declaredSecretsLookup;
 
-    /** @param declaredSecretsLookup returns the secrets that a command declares */
+    /** @param declaredSecretsLookup returns the secrets that a command declares; empty if the command is unavailable */
     CommandMasker(
-            CommandIndex commandIndex, Function<CommandIndex.Match, Optional<DeclaredSecrets>> declaredSecretsLookup) {
-        this.commandIndex = commandIndex;
+            Function<List<String>, Optional<CommandIndex.Match>> commands,
+            Function<CommandIndex.Match, Optional<DeclaredSecrets>> declaredSecretsLookup) {
+        this.commands = commands;
         this.declaredSecretsLookup = declaredSecretsLookup;
     }
 
@@ -63,7 +64,7 @@ final class CommandMasker {
 
     private void maskCommand(List<ShellWord> words, Consumer<Replacement> replacements) {
         List<String> texts = words.stream().map(ShellWord::text).toList();
-        Optional<CommandIndex.Match> match = commandIndex.match(texts);
+        Optional<CommandIndex.Match> match = commands.apply(texts);
         if (match.isEmpty()) {
             return;
         }
@@ -72,9 +73,13 @@ final class CommandMasker {
             maskWrappedCommand(words.subList(start, words.size()), replacements);
             return;
         }
+        List<ShellWord> arguments = words.subList(start, words.size());
         declaredSecretsLookup
                 .apply(match.get())
-                .ifPresent(declared -> maskDeclaredSecrets(words.subList(start, words.size()), declared, replacements));
+                .ifPresentOrElse(
+                        declared -> maskDeclaredSecrets(arguments, declared, replacements),
+                        () -> arguments.forEach(
+                                word -> replacements.accept(new Replacement(word.start(), word.end(), Secrecy.STARS))));
     }
 
     /**
@@ -84,7 +89,7 @@ final class CommandMasker {
     private void maskWrappedCommand(List<ShellWord> words, Consumer<Replacement> replacements) {
         List<String> texts = words.stream().map(ShellWord::text).toList();
         for (int i = 0; i < words.size(); i++) {
-            if (commandIndex.match(texts.subList(i, texts.size())).isPresent()) {
+            if (commands.apply(texts.subList(i, texts.size())).isPresent()) {
                 maskCommand(words.subList(i, words.size()), replacements);
                 return;
             }

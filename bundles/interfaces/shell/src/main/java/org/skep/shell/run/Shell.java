@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -257,7 +259,7 @@ public final class Shell implements Interpreter {
         if (words.equals(List.of("--version")) || words.equals(List.of("-v"))) {
             words = VERSION_COMMAND;
         }
-        Optional<CommandIndex.Match> match = match(index, words);
+        Optional<CommandIndex.Match> match = matcher(index).apply(words);
         if (match.isEmpty()) {
             return prepareGroupHelp(words, index, session);
         }
@@ -280,8 +282,12 @@ public final class Shell implements Interpreter {
         }
     }
 
-    private Optional<CommandIndex.Match> match(CommandIndex index, List<String> words) {
-        return index.match(words).or(() -> new CommandIndex(commands.stoppedEntries()).match(words));
+    /** Finds unavailable commands too. Listing those is slow, so a matcher does that at most once. */
+    private Function<List<String>, Optional<CommandIndex.Match>> matcher(CommandIndex index) {
+        AtomicReference<CommandIndex> unavailable = new AtomicReference<>();
+        return words -> index.match(words).or(() -> unavailable
+                .updateAndGet(listed -> listed == null ? new CommandIndex(commands.unavailableEntries()) : listed)
+                .match(words));
     }
 
     private static PreparedStage prepareGroupHelp(List<String> words, CommandIndex index, ShellSession session) {
@@ -310,7 +316,7 @@ public final class Shell implements Interpreter {
         if (words.isEmpty()) {
             return overview(index, session);
         }
-        Optional<CommandIndex.Match> match = match(index, words);
+        Optional<CommandIndex.Match> match = matcher(index).apply(words);
         if (match.isPresent() && match.get().wordCount() == words.size()) {
             requireRole(match.get().entry(), session);
             return match.get().entry().withModel(model -> model.usage(session.width()));
@@ -343,7 +349,7 @@ public final class Shell implements Interpreter {
 
     /** Masks the secrets in a command line, for the history and the audit log. */
     public String mask(String line) {
-        return new CommandMasker(commandIndex(), match -> declaredSecrets(match.entry())).mask(line);
+        return new CommandMasker(matcher(commandIndex()), match -> declaredSecrets(match.entry())).mask(line);
     }
 
     /**

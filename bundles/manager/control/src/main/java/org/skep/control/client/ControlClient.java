@@ -6,6 +6,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.api.SkepException;
 import org.skep.control.Backups;
 import org.skep.control.Clusters;
 import org.skep.control.Contents;
@@ -41,6 +42,8 @@ import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.extension.PluginTransaction;
 import org.skep.rpc.LeaderChannels;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Implements the Control API on any manager. Most calls go to the leader through the leader channel. Watches, events
@@ -49,6 +52,7 @@ import org.skep.rpc.LeaderChannels;
 @Component
 public final class ControlClient implements Control, LeaderCalls {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ControlClient.class);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
 
     private final LocalControl local;
@@ -142,7 +146,18 @@ public final class ControlClient implements Control, LeaderCalls {
 
     @Override
     public Registries registries() {
-        return new RegistriesClient(leader());
+        return new RegistriesClient(leader(), this::catchUp);
+    }
+
+    /** A failure is not an error, because the change is committed. */
+    private void catchUp() {
+        try {
+            local.awaitIndex(stateIndex());
+        } catch (SkepException e) {
+            LOG.debug("cannot read the leader's index: {}", e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override

@@ -5,8 +5,12 @@ import org.skep.control.Registries;
 import org.skep.protocol.control.LoginRequest;
 import org.skep.protocol.control.LogoutRequest;
 
-/** Implements {@link Registries} with calls to the leader. */
-record RegistriesClient(LeaderStub api) implements Registries {
+/**
+ * Implements {@link Registries} with calls to the leader.
+ *
+ * @param catchUp waits until this manager has applied the change, because pulls and builds read the local state
+ */
+record RegistriesClient(LeaderStub api, Runnable catchUp) implements Registries {
 
     @Override
     public void login(String registry, String credentials) {
@@ -14,11 +18,13 @@ record RegistriesClient(LeaderStub api) implements Registries {
                 .setRegistry(registry)
                 .setCredentials(credentials)
                 .build()));
+        catchUp.run();
     }
 
     @Override
     public void logout(String registry) {
         api.call(leader ->
                 leader.logout(LogoutRequest.newBuilder().setRegistry(registry).build()));
+        catchUp.run();
     }
 }

@@ -1,7 +1,10 @@
 package org.skep.control.server;
 
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.osgi.service.component.annotations.Component;
@@ -21,6 +24,7 @@ import org.skep.control.support.DynamicReference;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Capacity;
 import org.skep.store.Consensus;
+import org.skep.store.Kind;
 import org.skep.store.Proposer;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
@@ -33,6 +37,11 @@ import org.skep.store.View;
  */
 @Component(service = ManagerStore.class)
 public final class ManagerStore {
+
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
+
+    /** An entry without changes advances the index but notifies no watch. */
+    private static final long POLL_MILLIS = 50;
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(1);
@@ -146,6 +155,31 @@ public final class ManagerStore {
     /** Returns this manager's copy of the state, which may be stale but includes this manager's own writes. */
     public View localView() {
         return awaitStore().view();
+    }
+
+    /** Returns this manager's copy of the state once the copy includes the index; empty after a timeout. */
+    public Optional<View> awaitIndex(long index) throws InterruptedException {
+        Optional<Store> found = findStore();
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        Store local = found.get();
+        long deadline = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
+        Semaphore applied = new Semaphore(0);
+        Store.Watch watch = local.watch(EnumSet.allOf(Kind.class), changes -> applied.release());
+        try {
+            while (local.view().index() < index) {
+                if (System.nanoTime() - deadline > 0) {
+                    return Optional.empty();
+                }
+                if (applied.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                    applied.drainPermits();
+                }
+            }
+            return Optional.of(local.view());
+        } finally {
+            watch.close();
+        }
     }
 
     /** Returns this manager's store without waiting. */

@@ -189,8 +189,8 @@ class TypedCallsTest {
                         a -> done(() -> new PluginsClient(a, TypedCallsTest::file, () -> false).remove("x"))),
                 call(
                         "Login registry: \"x\" credentials: \"y\"",
-                        a -> done(() -> new RegistriesClient(a).login("x", "y"))),
-                call("Logout registry: \"x\"", a -> done(() -> new RegistriesClient(a).logout("x"))),
+                        a -> done(() -> new RegistriesClient(a, () -> {}).login("x", "y"))),
+                call("Logout registry: \"x\"", a -> done(() -> new RegistriesClient(a, () -> {}).logout("x"))),
                 call("BeginUpgrade", a -> new UpgradesClient(a, () -> null).rollBack()),
                 call("GetCluster", a -> new ClustersClient(a).get()),
                 call("UpdateCluster version { index: 4 } spec { }", a -> new ClustersClient(a)

@@ -123,6 +123,10 @@ public final class LocalControl {
                 .orElseGet(localSetting::getAsBoolean));
     }
 
+    public void awaitIndex(long index) throws InterruptedException {
+        store.awaitIndex(index);
+    }
+
     public LocalTasks localTasks() {
         return new StoredTasks(store.localView().tasks());
     }

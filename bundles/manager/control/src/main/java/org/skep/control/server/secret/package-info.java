@@ -1,2 +1,6 @@
-/** Serves the calls for secrets and configs, and updates the services that use them. */
+@Version("0.1.0")
+@Export(attribute = "x-internal:=true")
 package org.skep.control.server.secret;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

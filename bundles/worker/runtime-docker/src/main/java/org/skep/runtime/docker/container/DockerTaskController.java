@@ -41,7 +41,6 @@ import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
 import org.skep.api.runtime.TaskRuntimeStatus;
 import org.skep.api.runtime.TaskUsage;
-import org.skep.runtime.docker.DockerRuntime;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
 import org.skep.runtime.docker.exec.DockerAttachSession;
@@ -219,7 +218,7 @@ public final class DockerTaskController implements TaskController {
 
     /**
      * The name of a reused container during startup. Like the final name, this name ends with the task ID, which
-     * {@link DockerRuntime#retain} uses to find the container's task.
+     * {@code DockerRuntime.retain} uses to find the container's task.
      */
     private String temporaryName() {
         return "starting." + task.name();

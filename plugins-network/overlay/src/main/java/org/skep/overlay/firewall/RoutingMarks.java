@@ -1,4 +1,6 @@
-package org.skep.overlay.config;
+package org.skep.overlay.firewall;
+
+import static org.skep.overlay.routing.PolicyRouting.MARK;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,9 +14,6 @@ import org.skep.overlay.routing.PolicyRouting;
  * alone cannot decide the route, because a machine outside the swarm may have the same address as a task.
  */
 public final class RoutingMarks {
-
-    /** In a packet's mark: use the overlay routing table. In a connection's mark: the connection came from an overlay network. */
-    public static final String MARK = "0x1000000";
 
     private static final String SET_MARK = " meta mark set meta mark | " + MARK;
 
