@@ -52,7 +52,8 @@ public final class NodeCreate implements ShellCommand {
 
     @Option(
             names = "--install",
-            description = "Install Java, a container engine and HAProxy from the host's repositories if missing")
+            description =
+                    "Install Java, a container engine, Buildx and HAProxy from the host's repositories if missing")
     private boolean install;
 
     @Option(

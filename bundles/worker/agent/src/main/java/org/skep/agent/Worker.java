@@ -54,7 +54,6 @@ import org.slf4j.LoggerFactory;
 /** Reconciles this node's tasks with the manager's assignments. All methods run on the agent's event loop. */
 final class Worker implements ManagerSession.Events {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
     private static final Duration DESCRIPTION_PERIOD = Duration.ofSeconds(20);
 
     /** Limits description updates, because a script may start and stop containers rapidly. */

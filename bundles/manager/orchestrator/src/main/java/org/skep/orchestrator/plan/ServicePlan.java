@@ -78,7 +78,7 @@ public final class ServicePlan {
             boolean keepContainers,
             List<Task> tasksToCreate) {
 
-        public Stream<Task> tasks() {
+        Stream<Task> tasks() {
             return Stream.concat(tasksToStop.stream(), tasksToCreate.stream());
         }
 

@@ -30,10 +30,7 @@ public final class ComposePort implements ShellCommand {
     @Mixin
     private ComposeProjectOptions project = new ComposeProjectOptions();
 
-    @Option(
-            names = "--protocol",
-            paramLabel = "PROTOCOL",
-            description = "Protocol: ${COMPLETION-CANDIDATES} (default: tcp)")
+    @Option(names = "--protocol", paramLabel = "PROTOCOL", description = "Protocol: tcp, udp or sctp (default: tcp)")
     private Protocol protocol = Protocol.TCP;
 
     @Option(
