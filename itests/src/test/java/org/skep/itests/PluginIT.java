@@ -59,7 +59,7 @@ class PluginIT {
                 .contains("its services are in use by: ")
                 .contains("org.skep.agent");
         node.skep("bundle", "stop", NAME).expectSuccess();
-        node.skep("scratch", "tasks", "work").expect(2);
+        assertThat(node.skep("scratch", "tasks", "work").expect(1).err()).contains("bundle start " + NAME);
         assertThat(node.skep("bundle", "diag", NAME).expectSuccess()).contains("org.example.scratch is stopped");
         node.skep("bundle", "start", NAME).expectSuccess();
 
