@@ -48,8 +48,6 @@ import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.session.Dispatcher;
 import org.skep.protocol.session.WorkerSession;
 import org.skep.store.loop.Loop;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reconciles this node's tasks with the manager's assignments. All methods run on the agent's event loop. */
 final class Worker implements ManagerSession.Events {

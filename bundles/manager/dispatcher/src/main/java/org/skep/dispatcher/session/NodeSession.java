@@ -310,11 +310,11 @@ public final class NodeSession {
             this.assignments = new AssignmentSet(nodeId, featureLevel, pendingTopology);
         }
 
-        public void reset() {
+        void reset() {
             fullSetSent = false;
         }
 
-        public void changed(Collection<Change> changes) {
+        void changed(Collection<Change> changes) {
             if (!fullSetSent) {
                 return;
             }
@@ -337,7 +337,7 @@ public final class NodeSession {
             return new Change(later.kind(), later.id(), earlier.before(), later.after());
         }
 
-        public void flush(View view) {
+        void flush(View view) {
             if (!fullSetSent && messageStream.isReady()) {
                 fullSetSent = true;
                 unsentChanges.clear();
