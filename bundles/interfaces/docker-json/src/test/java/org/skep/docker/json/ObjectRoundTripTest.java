@@ -31,6 +31,7 @@ class ObjectRoundTripTest {
     /** Fields that clients cannot set, or never receive. */
     private static final Set<String> UNMAPPED = Set.of(
             "Annotations.indices",
+            "Annotations.task_ports",
             "NodeSpec.membership",
             "ClusterSpec.acceptance_policy",
             // Docker clients do not have these fields, and their updates preserve them.

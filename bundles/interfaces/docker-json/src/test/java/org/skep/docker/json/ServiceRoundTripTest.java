@@ -23,6 +23,7 @@ class ServiceRoundTripTest {
     /** Fields that clients cannot set. */
     private static final Set<String> UNUSED = Set.of(
             "Annotations.indices",
+            "Annotations.task_ports",
             "TaskSpec.attachment",
             "TaskSpec.generic",
             "TaskSpec.resource_references",
