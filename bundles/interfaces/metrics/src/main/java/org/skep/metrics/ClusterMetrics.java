@@ -61,7 +61,6 @@ record ClusterMetrics(List<Node> nodes, List<Service> services, LocalTasks tasks
 
     private void writeServices(OpenMetricsWriter writer) {
         Map<String, Node> nodesById = nodes.stream().collect(Collectors.toMap(Node::getId, Function.identity()));
-        // A Standing is the status of a service: its task counts and its convergence phase.
         List<ServiceCounts> statuses = services.stream()
                 .map(service -> ServiceState.of(
                         service, tasks.ofService(service.getId()), id -> Optional.ofNullable(nodesById.get(id)), now))

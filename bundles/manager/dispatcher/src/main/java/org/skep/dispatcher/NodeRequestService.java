@@ -63,7 +63,7 @@ public final class NodeRequestService extends ReachGrpc.ReachImplBase {
     }
 
     /**
-     * Routes a node's responses to the request that its first message names. An {@link MessageSink} is a message sink with
+     * Routes a node's responses to the request that its first message names. A {@link MessageSink} has
      * flow control.
      */
     private final class ResponseRouter implements MessageSink<FromNode> {

@@ -23,7 +23,7 @@ import org.skep.store.loop.Loop;
 
 /**
  * Tracks the open requests to nodes, such as exec and stats. Only the addressed node may respond, and a request ends
- * with the session on which it was sent. Each direction of a request is an {@link MessageSink}, a message sink with flow
+ * with the session on which it was sent. Each direction of a request is a {@link MessageSink} with flow
  * control. Thread-safe.
  */
 public final class NodeRequests implements NodeRequestBroker {

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A blocking message sink: an {@link MessageSink} that one thread reads with {@link #next}. A message counts as consumed
+ * A blocking {@link MessageSink} that one thread reads with {@link #next}. A message counts as consumed
  * when the reader requests the next message, so a slow reader applies backpressure to the sender.
  */
 public final class Inbox<T> implements MessageSink<T> {

@@ -11,7 +11,7 @@ import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.MessageSink;
 
 /**
- * A bidirectional request to a node. Each direction is an {@link MessageSink}, a message sink with flow control. The
+ * A bidirectional request to a node. Each direction is a {@link MessageSink} with flow control. The
  * requester may send one message before the node accepts the request. Thread-safe.
  */
 public final class NodeRequest {

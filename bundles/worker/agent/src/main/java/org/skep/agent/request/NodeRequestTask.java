@@ -9,7 +9,7 @@ import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.MessageSink;
 
 /**
- * Computes the single response to a manager's request in the background. As an {@link MessageSink}, this object receives the
+ * Computes the single response to a manager's request in the background. As a {@link MessageSink}, this object receives the
  * manager's side of the stream, and interrupts the work if the manager ends the stream.
  */
 public final class NodeRequestTask implements MessageSink<ToNode> {

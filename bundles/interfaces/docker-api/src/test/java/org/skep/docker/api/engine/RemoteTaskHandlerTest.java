@@ -126,7 +126,7 @@ class RemoteTaskHandlerTest {
                 tasks,
                 "logs",
                 logs,
-                "reach",
+                "taskAccess",
                 command,
                 "hostAccess",
                 PartialStub.of(HostAccessGuard.class, Map.of("modifyTask", args -> null)));
