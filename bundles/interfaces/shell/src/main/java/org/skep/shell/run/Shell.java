@@ -56,8 +56,6 @@ public final class Shell implements Interpreter {
 
     private static final Logger LOG = LoggerFactory.getLogger(Shell.class);
 
-    /** The error code of an operation whose thread was interrupted. */
-
     /** The command that {@code --version} expands to. */
     private static final List<String> VERSION_COMMAND =
             List.of("version", "--format", "Skep version {{.Server.Version}}");

@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
 public final class RetryingReconciler<W, S> {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetryingReconciler.class);
-    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(2));
 
-    /** The maximum is long, because each attempt may download a whole file. */
+    /** The limit is long, because each attempt may download a whole file. */
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(2));
 
     /** Reconciliation repeats at this interval even after a success, because an operator may change the local state. */
     private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(30);
