@@ -130,8 +130,13 @@ public final class DigestDirectory {
 
         /** @param content the result of {@link #finish} */
         public void commit(FileReference content) throws IOException {
-            Files.move(temporary, file(content.getDigest()), StandardCopyOption.ATOMIC_MOVE);
+            rename(content);
             DurableFile.syncDirectory(directory);
+        }
+
+        /** Like {@link #commit}, for a caller that holds a lock. The caller must sync the directory afterwards. */
+        public void rename(FileReference content) throws IOException {
+            Files.move(temporary, file(content.getDigest()), StandardCopyOption.ATOMIC_MOVE);
         }
 
         @Override

@@ -26,6 +26,7 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
+import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
 import org.skep.api.util.Sha256;
 import org.skep.files.DigestDirectory;
@@ -324,7 +325,7 @@ final class BlobDirectory {
         requireOpen();
         String digest = DIGEST_PREFIX + content.getDigest();
         long replacedBytes = size(digest).orElse(0);
-        file.commit(content);
+        file.rename(content);
         touch(digest);
         usedBytes -= replacedBytes;
     }
@@ -388,6 +389,7 @@ final class BlobDirectory {
                 }
                 add(file, content);
                 ended = true;
+                DurableFile.syncDirectory(directory);
                 return blob;
             } catch (IOException e) {
                 throw failed(e);
