@@ -187,7 +187,8 @@ final class VolumeTransferSession implements MessageSink<ToNode> {
                 if (next.get().getVolumeData().isEmpty()) {
                     break;
                 }
-                next.get().getVolumeData().writeTo(rsync);
+                // ByteString.writeTo would first copy the chunk.
+                next.get().getVolumeData().newInput().transferTo(rsync);
                 rsync.flush();
             }
         }
