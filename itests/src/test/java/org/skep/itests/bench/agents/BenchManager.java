@@ -16,8 +16,8 @@ final class BenchManager implements AutoCloseable {
     /** The unit of CPU times in /proc. */
     private static final double TICKS_PER_SECOND = 100;
 
-    /** The collector that the manual recommends for a large swarm. */
-    private static final String JVM_OPTIONS = "-Xmx4g -XX:+UseG1GC";
+    /** The default heap of a host with 16 GiB. */
+    private static final String JVM_OPTIONS = "-Xmx4g";
 
     private static final String READY = " ready: ";
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
