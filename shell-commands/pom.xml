@@ -52,6 +52,11 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.control</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 
   <build>

@@ -26,5 +26,10 @@
       <artifactId>org.skep.builds</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.control</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 </project>

@@ -49,5 +49,10 @@
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.control</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 </project>

@@ -56,5 +56,10 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.control</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 </project>

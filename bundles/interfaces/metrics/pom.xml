@@ -28,5 +28,10 @@
       <groupId>org.skep</groupId>
       <artifactId>org.skep.http</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.control</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 </project>

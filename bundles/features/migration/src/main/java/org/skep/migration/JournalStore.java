@@ -11,7 +11,9 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
+import org.skep.control.Control;
 import org.skep.docker.json.JsonReader;
+import org.skep.protocol.control.GetMigrationRequest;
 import org.skep.protocol.control.MigrationRecord;
 import org.skep.protocol.control.MigrationWrite;
 import org.skep.protocol.revision.Requester;
@@ -21,20 +23,21 @@ import org.skep.protocol.revision.Requester;
  * restore swarm mode's services without a working Skep.
  */
 final class JournalStore {
-    private final Migrations migrations;
+    private final Control control;
     private final Path file;
     private final Requester by;
     private MigrationJournal journal = MigrationJournal.EMPTY;
     private long sequence;
 
-    JournalStore(Migrations migrations, Path file, Requester by) {
-        this.migrations = migrations;
+    JournalStore(Control control, Path file, Requester by) {
+        this.control = control;
         this.file = file;
         this.by = by;
     }
 
     void load() {
-        MigrationRecord stored = migrations.journal();
+        MigrationRecord stored =
+                control.leader().call(leader -> leader.getMigration(GetMigrationRequest.getDefaultInstance()));
         sequence = stored.getSequence();
         if (stored.getJournal().isEmpty()) {
             return;
@@ -63,7 +66,7 @@ final class JournalStore {
         } catch (IOException e) {
             throw SkepException.resource("MIGRATION_FAILED", "cannot write " + file + ": " + e.getMessage(), "", e);
         }
-        migrations.write(complete(changes, json));
+        write(changes, json);
         sequence++;
         journal = next;
     }
@@ -73,19 +76,20 @@ final class JournalStore {
         byte[] json = next.toJson();
         // A journal that exceeds the parser's limits could not be loaded after an interruption.
         JsonReader.read(json);
-        return migrations.write(complete(changes.setDryRun(true), json));
+        return write(changes.setDryRun(true), json);
     }
 
-    private MigrationWrite complete(MigrationWrite.Builder changes, byte[] json) {
+    /** Fails with {@code MIGRATION_CONFLICT} if the stored journal has changed since it was read. */
+    private List<String> write(MigrationWrite.Builder changes, byte[] json) {
         ByteString.Output compressed = ByteString.newOutput();
         try (OutputStream out = new GZIPOutputStream(compressed)) {
             out.write(json);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return changes.setSequence(sequence)
-                .setJournal(compressed.toByteString())
-                .setBy(by)
-                .build();
+        changes.setSequence(sequence).setJournal(compressed.toByteString()).setBy(by);
+        return control.leader()
+                .call(leader -> leader.writeMigration(changes.build()))
+                .getProblemsList();
     }
 }

@@ -20,7 +20,7 @@ import org.skep.protocol.Node;
  */
 record MigrationContext(
         Control control,
-        Migrations migrations,
+
         SwarmModeClient swarmMode,
         JournalStore journals,
         Poller poller,
@@ -53,7 +53,7 @@ record MigrationContext(
                 hostnames.put(plan.skepNodeIds().get(node.id()), node.hostname());
             }
         }
-        return new NodeEngines(migrations, hostnames);
+        return new NodeEngines(control, hostnames);
     }
 
     /** Checks that this node's engine manages the Docker swarm that the journal describes. */

@@ -5,6 +5,7 @@ import static org.skep.migration.EngineJson.text;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import org.skep.control.LeaderStub;
 import org.skep.docker.json.JsonValue;
 import org.skep.protocol.reach.EngineQuery;
 
@@ -42,7 +43,7 @@ record MigrationFinisher(MigrationContext context) {
             JsonValue info = infos.get(skepNodeId);
             if (info != null && isMember(info, node)) {
                 context.progress("The engine of " + node.hostname() + " leaves swarm mode");
-                context.migrations().leaveSwarmMode(skepNodeId);
+                context.control().leader().call(leader -> leader.leaveSwarmMode(LeaderStub.reference(skepNodeId)));
             }
         }
         context.journals().save(MigrationJournal.EMPTY.in(MigrationPhase.FINISHED));

@@ -19,8 +19,7 @@ record MigrationPlanner(MigrationContext context, SwarmModeState source, int por
 
     MigrationPlan plan() {
         new SwarmModeChecks(source, findings).run();
-        Map<String, Node> nodes =
-                new NodeMatcher(context.control(), context.migrations(), source, port, findings).match();
+        Map<String, Node> nodes = new NodeMatcher(context.control(), source, port, findings).match();
         NodeEngines engines = context.engines(
                 new MigrationPlan(source, PlanBuilder.ids(nodes), Map.of(), MigrationObjects.getDefaultInstance()));
         engines.refuseStandaloneContainers(source.overlayNames(), findings);

@@ -14,8 +14,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ContainerLabels;
+import org.skep.control.Control;
 import org.skep.docker.json.JsonReader;
 import org.skep.docker.json.JsonValue;
+import org.skep.protocol.control.EngineReportList;
+import org.skep.protocol.control.QueryEnginesRequest;
 import org.skep.protocol.reach.EngineQuery;
 import org.skep.protocol.reach.EngineReport;
 
@@ -24,7 +27,7 @@ import org.skep.protocol.reach.EngineReport;
  *
  * @param hostnames the host names of the nodes to query, by Skep node ID
  */
-record NodeEngines(Migrations migrations, Map<String, String> hostnames) {
+record NodeEngines(Control control, Map<String, String> hostnames) {
 
     /** A container in an engine's list. */
     record EngineContainer(String hostname, JsonValue json) {
@@ -63,10 +66,19 @@ record NodeEngines(Migrations migrations, Map<String, String> hostnames) {
         }
     }
 
+    /** Returns one report for each node. A node that does not respond gets a report with a problem. */
+    static List<EngineReport> reports(Control control, EngineQuery.Kind kind, Set<String> nodeIds) {
+        QueryEnginesRequest request = QueryEnginesRequest.newBuilder()
+                .setKind(kind)
+                .addAllNodeIds(nodeIds)
+                .build();
+        return control.leader().list(leader -> leader.queryEngines(request), EngineReportList::getReportsList);
+    }
+
     /** Returns each engine's response by Skep node ID, or throws if an engine does not respond. */
     Map<String, JsonValue> query(EngineQuery.Kind kind) {
         Map<String, JsonValue> responses = new LinkedHashMap<>();
-        for (EngineReport report : migrations.queryEngines(kind, List.copyOf(hostnames.keySet()))) {
+        for (EngineReport report : reports(control, kind, hostnames.keySet())) {
             if (!report.getProblem().isEmpty()) {
                 throw SkepException.state(
                         "NODE_UNREACHABLE",

@@ -4,7 +4,6 @@ import static org.skep.migration.EngineJson.labels;
 import static org.skep.migration.EngineJson.text;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.skep.api.network.NetworkOptions;
 import org.skep.control.Clusters;
@@ -17,7 +16,7 @@ import org.skep.protocol.reach.EngineQuery;
 import org.skep.protocol.reach.EngineReport;
 
 /** Finds the Skep node on each engine of swarm mode, by the node ID that the engine reports. */
-record NodeMatcher(Control control, Migrations migrations, SwarmModeState source, int port, Findings findings) {
+record NodeMatcher(Control control, SwarmModeState source, int port, Findings findings) {
 
     /** Returns the Skep nodes by node ID in swarm mode. */
     Map<String, Node> match() {
@@ -27,7 +26,7 @@ record NodeMatcher(Control control, Migrations migrations, SwarmModeState source
                 .filter(node -> node.getDescription().getFeatureLevel() >= 2 && runsContainers(node))
                 .forEach(node -> candidates.put(node.getId(), node));
         Map<String, Node> matched = new LinkedHashMap<>();
-        for (EngineReport report : migrations.queryEngines(EngineQuery.Kind.INFO, List.copyOf(candidates.keySet()))) {
+        for (EngineReport report : NodeEngines.reports(control, EngineQuery.Kind.INFO, candidates.keySet())) {
             if (report.getProblem().isEmpty()) {
                 source.node(text(JsonReader.read(report.getJson().toByteArray()), "Swarm.NodeID"))
                         .ifPresent(node -> matched.put(node.id(), candidates.get(report.getNodeId())));

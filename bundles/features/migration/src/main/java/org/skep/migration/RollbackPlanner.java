@@ -47,7 +47,7 @@ record RollbackPlanner(MigrationContext context, Findings findings) {
         Map<String, String> hostnames =
                 new LinkedHashMap<>(context.engines(plan).hostnames());
         hostnames.keySet().retainAll(ready);
-        NodeEngines engines = new NodeEngines(context.migrations(), hostnames);
+        NodeEngines engines = new NodeEngines(context.control(), hostnames);
         engines.refuseStandaloneContainers(plan.source().overlayNames(), findings);
         if (context.journal().phase().runsInSkep()) {
             new AnonymousVolumeCheck(plan.source(), context.discardAnonymousVolumes(), findings)

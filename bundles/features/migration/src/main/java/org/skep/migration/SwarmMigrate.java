@@ -24,7 +24,6 @@ import org.skep.api.command.StillRunning;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
-import org.skep.control.LeaderCalls;
 import org.skep.control.Swarm;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -83,22 +82,17 @@ public final class SwarmMigrate implements ShellCommand {
 
     private final Swarm swarm;
     private final Control control;
-    private final Migrations migrations;
     private final Supplier<Path> stateDir;
     private final EngineTransport engine;
     private final Poller poller;
     private CommandSpec command;
 
     @Activate
-    public SwarmMigrate(
-            @Reference Swarm swarm,
-            @Reference Control control,
-            @Reference LeaderCalls leader,
-            @Reference NodeConfig config) {
+    public SwarmMigrate(@Reference Swarm swarm, @Reference Control control, @Reference NodeConfig config) {
+
         this(
                 swarm,
                 control,
-                new MigrationsClient(leader),
 
                 // The manual is generated from commands that have no configuration.
                 () -> config.stateDir(),
@@ -107,16 +101,10 @@ public final class SwarmMigrate implements ShellCommand {
                 new Poller(InstantSource.system(), duration -> Thread.sleep(duration.toMillis())));
     }
 
-    SwarmMigrate(
-            Swarm swarm,
-            Control control,
-            Migrations migrations,
-            Supplier<Path> stateDir,
-            EngineTransport engine,
-            Poller poller) {
+    SwarmMigrate(Swarm swarm, Control control, Supplier<Path> stateDir, EngineTransport engine, Poller poller) {
+
         this.swarm = swarm;
         this.control = control;
-        this.migrations = migrations;
         this.stateDir = stateDir;
         this.engine = engine;
         this.poller = poller;
@@ -172,10 +160,10 @@ public final class SwarmMigrate implements ShellCommand {
                             + " on its managers.");
         }
         JournalStore journals =
-                new JournalStore(migrations, stateDir.get().resolve("migration.json"), Requesters.of(session));
+                new JournalStore(control, stateDir.get().resolve("migration.json"), Requesters.of(session));
         journals.load();
-        MigrationContext context = new MigrationContext(
-                control, migrations, swarmMode, journals, poller, session, discardAnonymousVolumes);
+        MigrationContext context =
+                new MigrationContext(control, swarmMode, journals, poller, session, discardAnonymousVolumes);
         try {
             return rollback ? rollBack(context) : finish ? finish(context) : migrate(context);
         } catch (SkepException e) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.skep.control.testing.FakeLeader;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -18,7 +19,10 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.EngineReportList;
 import org.skep.protocol.control.MigrationObjects;
+import org.skep.protocol.control.MigrationProblems;
 import org.skep.protocol.control.MigrationRecord;
 import org.skep.protocol.control.MigrationWrite;
 import org.skep.protocol.reach.EngineQuery;
@@ -27,7 +31,7 @@ import org.skep.shell.commands.testing.FakeControl;
 import org.skep.template.Json;
 
 /** Skep's leader for a migration. The Skep node {@code skep-n1} is on the engine of {@code n1}. */
-final class FakeMigrations implements Migrations {
+final class FakeMigrations {
     static final String PREFIX = "skep-";
 
     final List<String> dryRunProblems = new ArrayList<>();
@@ -50,6 +54,16 @@ final class FakeMigrations implements Migrations {
         this.swarmMode = swarmMode;
         this.containers = containers;
         this.interrupter = interrupter;
+        FakeLeader leader = control.leader;
+        leader.on(ControlGrpc.getGetMigrationMethod(), request -> stored);
+        leader.on(ControlGrpc.getWriteMigrationMethod(), request -> MigrationProblems.newBuilder()
+                .addAllProblems(write(request))
+                .build());
+        leader.on(ControlGrpc.getQueryEnginesMethod(), request -> EngineReportList.newBuilder()
+                .addAllReports(queryEngines(request.getKind(), request.getNodeIdsList()))
+                .build());
+        leader.onChange(ControlGrpc.getLeaveSwarmModeMethod(), request -> leaveSwarmMode(request.getReference()));
+
         for (int i = 1; i <= 3; i++) {
             Node.Builder node = Node.newBuilder().setId(PREFIX + "n" + i);
             node.getStatusBuilder().setState(NodeStatus.State.READY);
@@ -64,13 +78,11 @@ final class FakeMigrations implements Migrations {
         }
     }
 
-    @Override
-    public MigrationRecord journal() {
+    MigrationRecord journal() {
         return stored;
     }
 
-    @Override
-    public List<String> write(MigrationWrite write) {
+    private List<String> write(MigrationWrite write) {
         interrupter.requireAlive();
         assertThat(write.getSequence()).isEqualTo(stored.getSequence());
         if (write.getDryRun()) {
@@ -102,7 +114,7 @@ final class FakeMigrations implements Migrations {
         assertThat(control.networks).isEmpty();
         assertThat(control.volumes).isEmpty();
         created = objects;
-        objects.getNetworksList().forEach(control.networks()::create);
+        objects.getNetworksList().forEach(spec -> control.leader().call(leader -> leader.createNetwork(spec)));
         control.volumes.addAll(objects.getVolumesList());
         for (ServiceSpec spec : objects.getServicesList()) {
             String name = spec.getAnnotations().getName();
@@ -138,8 +150,7 @@ final class FakeMigrations implements Migrations {
         }
     }
 
-    @Override
-    public List<EngineReport> queryEngines(EngineQuery.Kind kind, List<String> nodeIds) {
+    private List<EngineReport> queryEngines(EngineQuery.Kind kind, List<String> nodeIds) {
         interrupter.requireAlive();
         return nodeIds.stream()
                 .map(id -> EngineReport.newBuilder()
@@ -167,8 +178,7 @@ final class FakeMigrations implements Migrations {
         };
     }
 
-    @Override
-    public void leaveSwarmMode(String nodeId) {
+    private void leaveSwarmMode(String nodeId) {
         interrupter.step();
         assertThat(swarmMode.departed.add(nodeId.substring(PREFIX.length())))
                 .as("still in swarm mode")

@@ -36,7 +36,7 @@ final class MigrationFixture {
     String run(String... arguments) {
         Poller poller = new Poller(() -> now, duration -> now = now.plus(duration));
         return CommandRunner.print(CommandRunner.run(
-                new SwarmMigrate(swarm, control, leader, () -> stateDir, swarmMode, poller), session, arguments));
+                new SwarmMigrate(swarm, control, () -> stateDir, swarmMode, poller), session, arguments));
     }
 
     /** Returns whether the command was killed before it ended. */

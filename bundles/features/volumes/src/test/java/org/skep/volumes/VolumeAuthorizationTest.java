@@ -1,18 +1,20 @@
 package org.skep.volumes;
 
-import java.util.Optional;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.api.command.Role;
-import org.skep.control.Control;
-import org.skep.control.LeaderCalls;
 import org.skep.control.client.AuthorizationTestBase;
 import org.skep.control.server.LocalControlFixture;
+import org.skep.protocol.control.MoveVolumeRequest;
+import org.skep.protocol.volume.ForgetSnapshotsRequest;
 import org.skep.protocol.volume.SnapshotDeletion;
 import org.skep.protocol.volume.SnapshotSelection;
+import org.skep.protocol.volume.VolumeBackupRequest;
+import org.skep.protocol.volume.VolumeSnapshotRequest;
 import org.skep.volumes.backup.VolumeBackupOperations;
 import org.skep.volumes.move.VolumeMoveOperations;
 
@@ -26,20 +28,33 @@ class VolumeAuthorizationTest extends AuthorizationTestBase {
         leader.methods().bindProvider(new VolumeBackupOperations(leader.store()));
     }
 
-    private static VolumeBackups backups(Control control) {
-        return new VolumeBackupsClient((LeaderCalls) control);
+    private static VolumeSnapshotRequest request(String volume, SnapshotSelection selection) {
+        return VolumeSnapshotRequest.newBuilder()
+                .setReference(volume)
+                .setSelection(selection)
+                .build();
     }
 
     static Stream<Arguments> calls() {
         return Stream.of(
-                row("list snapshots", Role.VIEWER, control -> backups(control)
-                        .snapshots("data", SnapshotSelection.getDefaultInstance())),
-                row("list snapshots on a node", Role.OPERATOR, control -> backups(control)
-                        .snapshots(
-                                "data",
-                                SnapshotSelection.newBuilder().setNode("b").build())),
-                row("delete snapshots", Role.ADMIN, control -> backups(control)
-                        .forget("data", SnapshotDeletion.getDefaultInstance())));
+                row("list snapshots", Role.VIEWER, control -> control.leader()
+                        .list(
+                                leader -> leader.listVolumeSnapshots(
+                                        request("data", SnapshotSelection.getDefaultInstance())),
+                                List::of)),
+                row("list snapshots on a node", Role.OPERATOR, control -> control.leader()
+                        .list(
+                                leader -> leader.listVolumeSnapshots(request(
+                                        "data",
+                                        SnapshotSelection.newBuilder()
+                                                .setNode("b")
+                                                .build())),
+                                List::of)),
+                row("delete snapshots", Role.ADMIN, control -> control.leader()
+                        .call(leader -> leader.forgetVolumeSnapshots(ForgetSnapshotsRequest.newBuilder()
+                                .setReference("data")
+                                .setDeletion(SnapshotDeletion.getDefaultInstance())
+                                .build()))));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -50,15 +65,24 @@ class VolumeAuthorizationTest extends AuthorizationTestBase {
 
     static Stream<Arguments> indirectChanges() {
         return Stream.of(
-                action("move", control -> control.volumes().move("code", "none")),
-                action("restore", control -> backups(control).restore("code", SnapshotSelection.getDefaultInstance())),
-                action("restore into another volume", control -> backups(control)
-                        .restore(
+                action("move", control -> control.leader()
+                        .call(leader -> leader.moveVolume(MoveVolumeRequest.newBuilder()
+                                .setReference("code")
+                                .setNode("none")
+                                .build()))
+                        .getVolumesList()),
+                action("restore", control -> control.leader()
+                        .call(leader -> leader.restoreVolume(request("code", SnapshotSelection.getDefaultInstance())))),
+                action("restore into another volume", control -> control.leader()
+                        .call(leader -> leader.restoreVolume(request(
                                 "etc",
                                 SnapshotSelection.newBuilder()
                                         .setSourceVolume("code")
-                                        .build())),
-                action("remove the backup schedule", control -> backups(control).setPolicy("code", Optional.empty())));
+                                        .build())))),
+                action("remove the backup schedule", control -> control.leader()
+                        .call(leader -> leader.setVolumeBackupPolicy(VolumeBackupRequest.newBuilder()
+                                .setReference("code")
+                                .build()))));
     }
 
     @ParameterizedTest(name = "{0}")

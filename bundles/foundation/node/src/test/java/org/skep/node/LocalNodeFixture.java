@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.api.testing.Eventually.eventually;
 
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.apache.felix.framework.FrameworkFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,8 +35,9 @@ import org.skep.api.node.NodeFacts;
 import org.skep.api.node.Roles;
 import org.skep.api.node.SwarmMembership;
 import org.skep.control.Control;
-import org.skep.control.Nodes;
 import org.skep.control.Swarm;
+import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.StubControl;
 import org.skep.node.address.ManagerPortCheck;
 import org.skep.node.lifecycle.NodeTimeouts;
 import org.skep.protocol.Cluster;
@@ -45,6 +46,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.control.ControlGrpc;
 import org.skep.store.Proposer;
 import org.skep.store.testing.TestStore;
 
@@ -275,16 +277,14 @@ abstract class LocalNodeFixture {
 
     /** Returns a Control API that serves the nodes in the store. */
     Control control(BiConsumer<String, NodeSpec> update) {
-        Nodes nodes = (Nodes) Proxy.newProxyInstance(
-                Nodes.class.getClassLoader(), new Class<?>[] {Nodes.class}, (proxy, method, arguments) -> {
-                    String id = (String) arguments[0];
-                    if (method.getName().equals("update")) {
-                        update.accept(id, (NodeSpec) arguments[2]);
-                    }
-                    return components.store.view().nodes().get(id).orElseThrow();
-                });
-        return (Control) Proxy.newProxyInstance(
-                Control.class.getClassLoader(), new Class<?>[] {Control.class}, (proxy, method, arguments) -> nodes);
+        Function<String, Node> stored =
+                id -> components.store.view().nodes().get(id).orElseThrow();
+        return new StubControl(new FakeLeader()
+                .on(ControlGrpc.getGetNodeMethod(), request -> stored.apply(request.getReference()))
+                .on(ControlGrpc.getUpdateNodeMethod(), request -> {
+                    update.accept(request.getId(), request.getSpec());
+                    return stored.apply(request.getId());
+                }));
     }
 
     static void assertCode(String code, org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {

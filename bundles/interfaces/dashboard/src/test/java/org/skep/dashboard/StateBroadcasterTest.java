@@ -15,15 +15,19 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.skep.control.Clusters.ManagersStatus;
 import org.skep.control.Control;
 import org.skep.control.Events.Event;
+import org.skep.control.Nodes;
 import org.skep.control.Swarm;
+import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.StubControl;
 import org.skep.dashboard.snapshot.ClusterSnapshot;
 import org.skep.dashboard.snapshot.SnapshotBuilder;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.control.CapacityUsage;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.Managers;
 
 @Timeout(60)
 class StateBroadcasterTest {
@@ -35,6 +39,25 @@ class StateBroadcasterTest {
     private final StateBroadcaster broadcaster = new StateBroadcaster(stub(Control.class), stub(Swarm.class));
     private volatile int taskCount = 1;
 
+    private FakeLeader leader() {
+        return new FakeLeader()
+                .nodes(() -> nodes)
+                .services(List::of)
+                .networks(List::of)
+                .volumes(List::of)
+                .on(ControlGrpc.getGetManagersMethod(), request -> Managers.newBuilder()
+                        .setAnsweredBy("n1")
+                        .setLeader("n1")
+                        .setTerm(1)
+                        .setCommitIndex(1)
+                        .setAppliedIndex(1)
+                        .setCapacity(CapacityUsage.newBuilder()
+                                .setUsedBytes(1)
+                                .setLimitBytes(4)
+                                .build())
+                        .build());
+    }
+
     /** Returns a stub of a swarm that contains only nodes and tasks. */
     private <T> T stub(Class<T> type) {
         InvocationHandler answers = (proxy, method, arguments) -> {
@@ -45,20 +68,14 @@ class StateBroadcasterTest {
                     sink.accept(events.take());
                 }
             }
-            if (method.getReturnType() == ManagersStatus.class) {
-                return new ManagersStatus(
-                        "n1",
-                        "n1",
-                        1,
-                        1,
-                        1,
-                        false,
-                        0,
-                        List.of(),
-                        Optional.of(CapacityUsage.newBuilder()
-                                .setUsedBytes(1)
-                                .setLimitBytes(4)
-                                .build()));
+            if (method.getName().equals("leader")) {
+                return new StubControl(leader()).leader();
+            }
+            if (method.getReturnType() == Nodes.class) {
+                return new StubControl(leader()).nodes();
+            }
+            if (method.isDefault() && type == Control.class) {
+                return InvocationHandler.invokeDefault(proxy, method, arguments);
             }
             if (method.getReturnType() == Swarm.Status.class) {
                 return new Swarm.Status(
@@ -71,7 +88,7 @@ class StateBroadcasterTest {
                 return List.of(Task.newBuilder().setId("t1").build());
             }
             if (method.getReturnType() == List.class) {
-                return method.getDeclaringClass().getSimpleName().equals("Nodes") ? List.copyOf(nodes) : List.of();
+                return List.of();
             }
             return stub(method.getReturnType());
         };

@@ -10,12 +10,12 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
-import org.skep.control.Clusters.ManagersStatus;
 import org.skep.control.Control;
 import org.skep.http.Exchange;
 import org.skep.http.HttpHandler;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
+import org.skep.protocol.control.Managers;
 
 /** Serves {@code /metrics}. A worker reports only its local metrics. */
 @Component(property = HttpHandler.PATH + "=/metrics")
@@ -67,11 +67,13 @@ public final class MetricsHandler implements HttpHandler {
 
     private void writeClusterMetrics(OpenMetricsWriter writer) {
         try {
-            ManagersStatus raftStatus = control.clusters().managers();
+            Managers raftStatus = control.clusters().managers();
             RaftMetrics.of(raftStatus, config.stateDir().resolve("raft")).writeTo(writer);
-            raftStatus.capacity().ifPresent(usage -> new CapacityMetrics(usage).writeTo(writer));
+            if (raftStatus.hasCapacity()) {
+                new CapacityMetrics(raftStatus.getCapacity()).writeTo(writer);
+            }
             // Without a leader, the list calls would block and the whole scrape would time out.
-            if (!raftStatus.leader().isEmpty()) {
+            if (!raftStatus.getLeader().isEmpty()) {
                 List<Node> nodes = control.nodes().list();
                 List<Service> services = control.services().list();
                 // One scrape at a time, because the status of a service needs memory for each of its slots.

@@ -6,14 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
-import org.skep.control.Clusters.Manager;
-import org.skep.control.Clusters.ManagersStatus;
+import org.skep.protocol.control.Manager;
+import org.skep.protocol.control.Managers;
 
 /** Raft metrics as seen by this manager. */
-record RaftMetrics(ManagersStatus status, OptionalLong logBytes) {
+record RaftMetrics(Managers status, OptionalLong logBytes) {
 
     /** @param logDirectory the directory that holds this manager's Raft log */
-    static RaftMetrics of(ManagersStatus status, Path logDirectory) {
+    static RaftMetrics of(Managers status, Path logDirectory) {
         return new RaftMetrics(status, directorySize(logDirectory));
     }
 
@@ -31,34 +31,34 @@ record RaftMetrics(ManagersStatus status, OptionalLong logBytes) {
 
     void writeTo(OpenMetricsWriter writer) {
         writer.gauge("skep_raft_leader", "1 if this manager is the Raft leader, otherwise 0.")
-                .value(status.leader().equals(status.answeredBy()) ? 1 : 0);
+                .value(status.getLeader().equals(status.getAnsweredBy()) ? 1 : 0);
         writer.gauge("skep_raft_term", "Current Raft term. It increases with each election.")
-                .value(status.term());
+                .value(status.getTerm());
         writer.gauge("skep_raft_commit_index", "Index of the last Raft log entry that a quorum of managers has stored.")
-                .value(status.commitIndex());
+                .value(status.getCommitIndex());
         writer.gauge("skep_raft_applied_index", "Index of the last Raft log entry that this manager has applied.")
-                .value(status.appliedIndex());
+                .value(status.getAppliedIndex());
         writer.gauge("skep_raft_managers", "Number of managers, by reachability from this manager.")
                 .value(countManagers(/* reachable= */ true), "reachable", "true")
                 .value(countManagers(/* reachable= */ false), "reachable", "false");
         writer.gauge(
                         "skep_raft_managers_may_fail",
                         "Number of additional manager failures that the swarm can tolerate without losing quorum.")
-                .value(status.mayFail());
+                .value(status.getMayFail());
         writer.gauge(
                 "skep_raft_lag_entries",
                 "Number of Raft log entries that a manager is behind. Reported by the leader.");
-        status.managers().stream()
-                .filter(manager -> manager.lag() >= 0)
-                .forEach(manager -> writer.value(manager.lag(), "hostname", manager.hostname()));
+        status.getManagersList().stream()
+                .filter(manager -> manager.getLag() >= 0)
+                .forEach(manager -> writer.value(manager.getLag(), "hostname", manager.getHostname()));
         logBytes.ifPresent(
                 bytes -> writer.gauge("skep_raft_log_bytes", "Size of this manager's Raft log and snapshot on disk.")
                         .value(bytes));
     }
 
     private long countManagers(boolean reachable) {
-        return status.managers().stream()
-                .map(Manager::reachable)
+        return status.getManagersList().stream()
+                .map(Manager::getReachable)
                 .filter(reached -> reached == reachable)
                 .count();
     }

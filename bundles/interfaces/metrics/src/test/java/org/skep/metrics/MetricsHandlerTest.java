@@ -19,13 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
-import org.skep.control.Clusters;
-import org.skep.control.Clusters.Manager;
-import org.skep.control.Clusters.ManagersStatus;
 import org.skep.control.Control;
 import org.skep.control.LocalTasks;
-import org.skep.control.Nodes;
-import org.skep.control.Services;
+import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.StubControl;
 import org.skep.http.Exchange;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ManagerStatus;
@@ -40,6 +37,9 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.control.CapacityUsage;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.Manager;
+import org.skep.protocol.control.Managers;
 
 class MetricsHandlerTest {
 
@@ -52,14 +52,10 @@ class MetricsHandlerTest {
 
     /** Returns a stub that implements only the given methods. */
     private static <T> T stub(Class<T> type, Map<String, Object> results) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
-                    Object answer = results.get(method.getName());
-                    if (answer instanceof RuntimeException e) {
-                        throw e;
-                    }
-                    return answer;
-                }));
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (self, method, arguments) -> results.get(method.getName())));
     }
 
     private static Meta createdSecondsAgo(long seconds) {
@@ -81,23 +77,35 @@ class MetricsHandlerTest {
     }
 
     private static Control manager(String leader) {
-        ManagersStatus managers = new ManagersStatus(
-                "n1",
-                leader,
-                7,
-                1234,
-                1233,
-                false,
-                0,
-                List.of(
-                        new Manager("n1", "alpha", "10.0.0.1:2377", true, true, true, 0),
-                        new Manager("n2", "beta", "10.0.0.2:2377", true, false, false, -1)),
-                Optional.of(CapacityUsage.newBuilder()
+        Managers managers = Managers.newBuilder()
+                .setAnsweredBy("n1")
+                .setLeader(leader)
+                .setTerm(7)
+                .setCommitIndex(1234)
+                .setAppliedIndex(1233)
+                .addAllManagers(List.of(
+                        Manager.newBuilder()
+                                .setNodeId("n1")
+                                .setHostname("alpha")
+                                .setAddress("10.0.0.1:2377")
+                                .setVoter(true)
+                                .setLeader(true)
+                                .setReachable(true)
+                                .build(),
+                        Manager.newBuilder()
+                                .setNodeId("n2")
+                                .setHostname("beta")
+                                .setAddress("10.0.0.2:2377")
+                                .setVoter(true)
+                                .setLag(-1)
+                                .build()))
+                .setCapacity(CapacityUsage.newBuilder()
                         .setUsedBytes(1000)
                         .setLimitBytes(4000)
                         .putManagerBytes("beta", 4000)
                         .putManagerBytes("alpha", 9000)
-                        .build()));
+                        .build())
+                .build();
         Node alpha = Node.newBuilder()
                 .setId("n1")
                 .setManagerStatus(ManagerStatus.getDefaultInstance())
@@ -113,17 +121,15 @@ class MetricsHandlerTest {
                         .setReplicated(ReplicatedService.newBuilder().setReplicas(2)))
                 .build();
         List<Task> tasks = List.of(task(1, "n1", TaskState.RUNNING), task(2, "", TaskState.PENDING));
-        return stub(
-                Control.class,
-                Map.of(
-                        "clusters",
-                        stub(Clusters.class, Map.of("managers", managers)),
-                        "nodes",
-                        stub(Nodes.class, Map.of("list", List.of(alpha))),
-                        "services",
-                        stub(Services.class, Map.of("list", List.of(web))),
-                        "localTasks",
-                        stub(LocalTasks.class, Map.of("all", tasks, "ofService", tasks))));
+        return new StubControl(new FakeLeader()
+                .on(ControlGrpc.getGetManagersMethod(), request -> managers)
+                .nodes(() -> List.of(alpha))
+                .services(() -> List.of(web))) {
+            @Override
+            public LocalTasks localTasks() {
+                return stub(LocalTasks.class, Map.of("all", tasks, "ofService", tasks));
+            }
+        };
     }
 
     private String render(Control control) {
@@ -160,13 +166,9 @@ class MetricsHandlerTest {
 
     @Test
     void workerReportsOnlyLocalMetrics() {
-        Control worker = stub(
-                Control.class,
-                Map.of(
-                        "clusters",
-                        stub(
-                                Clusters.class,
-                                Map.of("managers", SkepException.state("NOT_A_MANAGER", "no manager", "")))));
+        Control worker = new StubControl(new FakeLeader().on(ControlGrpc.getGetManagersMethod(), request -> {
+            throw SkepException.state("NOT_A_MANAGER", "no manager", "");
+        }));
 
         assertThat(render(worker)).contains("skep_info{").endsWith("# EOF\n").doesNotContain("skep_raft");
     }

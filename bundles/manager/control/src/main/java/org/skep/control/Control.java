@@ -18,9 +18,19 @@ import org.skep.protocol.SecretSpec;
  */
 public interface Control {
 
-    Services services();
+    /** Returns the stub for the calls that have no method here. The stub acts for the current principal: do not keep it. */
+    LeaderStub leader();
 
-    Stacks stacks();
+    /** Fails with {@code NOT_A_MANAGER} or {@code LOCKED} unless this node is an unlocked manager. */
+    void requireManager();
+
+    default Services services() {
+        return new Services(leader());
+    }
+
+    default Stacks stacks() {
+        return new Stacks(leader());
+    }
 
     ServiceChanges changes();
 
@@ -31,9 +41,13 @@ public interface Control {
 
     Nodes nodes();
 
-    Networks networks();
+    default Networks networks() {
+        return new Networks(leader());
+    }
 
-    Volumes volumes();
+    default Volumes volumes() {
+        return new Volumes(leader());
+    }
 
     Contents<Config, ConfigSpec> configs();
 
@@ -52,13 +66,13 @@ public interface Control {
     /** Returns the operations on running tasks: exec, resource usage and process lists. */
     TaskAccess taskAccess();
 
-    Clusters clusters();
+    default Clusters clusters() {
+        return new Clusters(leader());
+    }
 
     Events events();
 
     Backups backups();
-
-    SwarmUsers users();
 
     /** Returns the host access checks. Unlike the other operations, these checks also work on workers. */
     HostAccessGuard hostAccess();

@@ -1,21 +1,24 @@
 package org.skep.control;
 
-import java.util.List;
+import static org.skep.control.LeaderStub.reference;
+
 import org.skep.protocol.Network;
-import org.skep.protocol.NetworkSpec;
-import org.skep.protocol.reach.NetworkPath;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.NetworkList;
 
-/** Networks. References are a full ID, an exact name, or a unique prefix of an ID. */
-public interface Networks {
+/** Reads and removes networks. */
+public final class Networks extends ObjectReader<Network> {
 
-    List<Network> list();
+    public Networks(LeaderStub api) {
+        super(
+                api,
+                ControlGrpc.getListNetworksMethod(),
+                NetworkList::getNetworksList,
+                ControlGrpc.getGetNetworkMethod());
+    }
 
-    Network get(String reference);
-
-    Network create(NetworkSpec spec);
-
-    void remove(String reference);
-
-    /** Tests the connectivity between all hosts on the network. Takes up to a minute if many paths are broken. */
-    List<NetworkPath> check(String reference);
+    public void remove(String reference) {
+        String id = get(reference).getId();
+        api.call(leader -> leader.removeNetwork(reference(id)));
+    }
 }

@@ -1,22 +1,36 @@
 package org.skep.control;
 
-import java.util.List;
+import java.util.function.Supplier;
 import org.skep.api.SkepException;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
+import org.skep.protocol.Version;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.NodeList;
+import org.skep.protocol.control.RemoveNodeRequest;
+import org.skep.protocol.control.UpdateNodeRequest;
 
-/** Nodes. References are a full ID, an exact host name, a unique prefix of an ID, or {@code self}. */
-public interface Nodes {
+/** Manages nodes. The name of a node is its host name. */
+public final class Nodes extends ObjectReader<Node> {
 
     /** The error code of a demotion that would lose a stored image, a plug-in's jar or a release archive. */
-    String LAST_COPY = "LAST_COPY";
+    public static final String LAST_COPY = "LAST_COPY";
 
-    List<Node> list();
+    private final Supplier<String> localNodeId;
+
+    /** @param localNodeId resolves the reference "self", which the leader would resolve to its own ID */
+    public Nodes(LeaderStub api, Supplier<String> localNodeId) {
+        super(api, ControlGrpc.getListNodesMethod(), NodeList::getNodesList, ControlGrpc.getGetNodeMethod());
+        this.localNodeId = localNodeId;
+    }
 
     /**
      * Returns a node. If several nodes have the given host name and exactly one of them is not down, returns that node.
      */
-    Node get(String reference);
+    @Override
+    public Node get(String reference) {
+        return super.get(reference.equals("self") ? localNodeId.get() : reference);
+    }
 
     /**
      * Like {@link #get}, but rejects a host name that several nodes share, because the user may want to remove the node
@@ -24,7 +38,7 @@ public interface Nodes {
      *
      * @throws SkepException {@code AMBIGUOUS}
      */
-    default Node getForRemoval(String reference) {
+    public Node getForRemoval(String reference) {
         Node node = get(reference);
         if (node.getDescription().getHostname().equals(reference)
                 && !node.getId().equals(reference)) {
@@ -46,21 +60,32 @@ public interface Nodes {
      * effect.
      *
      * @param version the node version that {@code spec} was derived from
-     * @throws org.skep.api.SkepException {@code LAST_MANAGER}; {@code QUORUM_LOSS} if too few of the remaining managers
+     * @throws SkepException {@code LAST_MANAGER}; {@code QUORUM_LOSS} if too few of the remaining managers
      *     are reachable; {@code NODE_DOWN} when promoting a node that is down; {@link #LAST_COPY}
      */
-    default Node update(String id, long version, NodeSpec spec) {
+    public Node update(String id, long version, NodeSpec spec) {
         return update(id, version, spec, false);
     }
 
     /** @param force true to demote a manager in spite of {@link #LAST_COPY} */
-    Node update(String id, long version, NodeSpec spec, boolean force);
+    public Node update(String id, long version, NodeSpec spec, boolean force) {
+        return api.call(leader -> leader.updateNode(UpdateNodeRequest.newBuilder()
+                .setId(id)
+                .setVersion(Version.newBuilder().setIndex(version))
+                .setSpec(spec)
+                .setForce(force)
+                .build()));
+    }
 
     /**
      * Removes a node from the swarm and revokes its certificate.
      *
      * @param force true to remove a node that is not down
-     * @throws org.skep.api.SkepException {@code NODE_NOT_DOWN}; {@code NODE_IS_MANAGER}, even with {@code force}
+     * @throws SkepException {@code NODE_NOT_DOWN}; {@code NODE_IS_MANAGER}, even with {@code force}
      */
-    void remove(String reference, boolean force);
+    public void remove(String reference, boolean force) {
+        String id = getForRemoval(reference).getId();
+        api.call(leader -> leader.removeNode(
+                RemoveNodeRequest.newBuilder().setReference(id).setForce(force).build()));
+    }
 }

@@ -2,7 +2,6 @@ package org.skep.control;
 
 import java.util.List;
 import org.skep.protocol.extension.ExtensionStatus;
-import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.plugin.SwarmPlugin;
 
 /**
@@ -35,28 +34,10 @@ public interface Plugins {
      */
     SwarmPlugin update(SwarmPlugin plugin, byte[] jar);
 
-    void remove(String reference);
-
     /**
      * Returns the controllers, settings and resource use of a plug-in on the leader.
      *
      * @param reference as for {@link #get}, or a bundle's symbolic name, or the name of a built-in plug-in
      */
     ExtensionStatus status(String reference);
-
-    /**
-     * Changes all of the requested settings, or none.
-     *
-     * @throws org.skep.api.SkepException {@code INVALID_SETTING}, or the plug-in's own error
-     */
-    void changeSettings(SetPluginSettingsRequest request);
-
-    /**
-     * Deletes the resources and settings of a plug-in that has been removed.
-     *
-     * @param bundle the symbolic name of the plug-in's bundle
-     * @throws org.skep.api.SkepException {@code NOT_FOUND}; {@code IN_USE} if the plug-in is installed in the swarm, or
-     *     has controllers or settings on the leader
-     */
-    void purge(String bundle);
 }

@@ -1,24 +1,36 @@
 package org.skep.control;
 
-import java.util.List;
+import static org.skep.control.LeaderStub.reference;
+
 import java.util.OptionalLong;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Version;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.CreateServiceRequest;
+import org.skep.protocol.control.RollbackServiceRequest;
+import org.skep.protocol.control.ServiceList;
+import org.skep.protocol.control.UpdateServiceRequest;
 import org.skep.protocol.revision.Requester;
-import org.skep.protocol.revision.Revision;
 
 /**
- * Manages services. References are a full ID, an exact name, or a unique prefix of an ID. Each specification of a
- * service is recorded as a numbered revision, with the user who requested it.
+ * Manages services. Each specification of a service is recorded as a numbered revision, with the user who requested it.
  */
-public interface Services {
+public final class Services extends ObjectReader<Service> {
 
-    List<Service> list();
-
-    Service get(String reference);
+    public Services(LeaderStub api) {
+        super(
+                api,
+                ControlGrpc.getListServicesMethod(),
+                ServiceList::getServicesList,
+                ControlGrpc.getGetServiceMethod());
+    }
 
     /** Validates the specification, resolves the network names, and stores the specification. */
-    Service create(ServiceSpec spec, Requester by);
+    public Service create(ServiceSpec spec, Requester by) {
+        return api.call(leader -> leader.createService(
+                CreateServiceRequest.newBuilder().setSpec(spec).setBy(by).build()));
+    }
 
     /**
      * Replaces the specification and keeps the old one for a rollback. An update without changes resumes a paused
@@ -26,7 +38,14 @@ public interface Services {
      *
      * @param version the service version that {@code spec} was derived from
      */
-    Service update(String id, long version, ServiceSpec spec, Requester by);
+    public Service update(String id, long version, ServiceSpec spec, Requester by) {
+        return api.call(leader -> leader.updateService(UpdateServiceRequest.newBuilder()
+                .setId(id)
+                .setVersion(Version.newBuilder().setIndex(version))
+                .setSpec(spec)
+                .setBy(by)
+                .build()));
+    }
 
     /**
      * Rolls a service back to an earlier specification.
@@ -34,26 +53,17 @@ public interface Services {
      * @param revision the revision number; empty for the specification before the last update
      * @throws org.skep.api.SkepException {@code NO_PREVIOUS_SPEC} or {@code NO_SUCH_REVISION}
      */
-    Service rollback(String id, long version, OptionalLong revision, Requester by);
+    public Service rollback(String id, long version, OptionalLong revision, Requester by) {
+        return api.call(leader -> leader.rollbackService(RollbackServiceRequest.newBuilder()
+                .setId(id)
+                .setVersion(Version.newBuilder().setIndex(version))
+                .setRevision(revision.orElse(0))
+                .setBy(by)
+                .build()));
+    }
 
-    /** Returns the retained revisions of a service, newest first. */
-    List<Revision> history(String reference);
-
-    void remove(String reference);
-
-    /** Explains the placement and state of each task of a service. */
-    List<Explanation> explain(String reference);
-
-    /**
-     * The explanation of one task's placement and state.
-     *
-     * @param task the task ID; empty for a line of a plug-in
-     * @param subject the task name, or the symbolic name of the plug-in
-     * @param reasons one line each, the most important first
-     */
-    record Explanation(String task, String subject, List<String> reasons) {
-        public Explanation {
-            reasons = List.copyOf(reasons);
-        }
+    public void remove(String reference) {
+        String id = get(reference).getId();
+        api.call(leader -> leader.removeService(reference(id)));
     }
 }

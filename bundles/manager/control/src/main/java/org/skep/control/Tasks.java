@@ -1,25 +1,63 @@
 package org.skep.control;
 
+import static org.skep.control.LeaderStub.reference;
+
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.control.status.ServiceTasks;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.ListRequest;
+import org.skep.protocol.control.NodeList;
 import org.skep.protocol.control.TaskCounts;
+import org.skep.protocol.control.TaskList;
 
-/** Tasks. References are a full ID, an exact name ({@code SERVICE.SLOT.ID}), or a unique prefix of an ID. */
-public interface Tasks {
+/** Reads tasks. The name of a task is {@code SERVICE.SLOT.ID}. */
+public final class Tasks extends ObjectReader<Task> {
 
-    List<Task> list();
+    public Tasks(LeaderStub api) {
+        super(api, ControlGrpc.getListTasksMethod(), TaskList::getTasksList, ControlGrpc.getGetTaskMethod());
+    }
 
     /** Returns the tasks of the service's replicas. */
-    List<Task> ofService(String serviceId);
+    public List<Task> ofService(String serviceId) {
+        return allOfService(serviceId).stream()
+                .filter(task -> !PreStartSteps.isStep(task))
+                .toList();
+    }
 
     /** Returns the tasks of the service's replicas and pre-start steps. */
-    List<Task> allOfService(String serviceId);
+    public List<Task> allOfService(String serviceId) {
+        return api.list(leader -> leader.listTasksOfService(reference(serviceId)), TaskList::getTasksList);
+    }
 
-    List<Task> onNode(String nodeId);
+    public List<Task> onNode(String nodeId) {
+        return api.list(leader -> leader.listTasksOnNode(reference(nodeId)), TaskList::getTasksList);
+    }
 
     /** Returns the task counts of each service, by service ID. This is much cheaper than listing the tasks. */
-    Map<String, TaskCounts> counts();
-
-    Task get(String reference);
+    public Map<String, TaskCounts> counts() {
+        List<TaskList> chunks = api.list(
+                leader -> leader.listTasks(
+                        ListRequest.newBuilder().setCountsOnly(true).build()),
+                List::of);
+        // An older leader sends the tasks instead of the counts.
+        List<Task> tasks =
+                chunks.stream().flatMap(chunk -> chunk.getTasksList().stream()).toList();
+        Stream<TaskCounts> counts = tasks.isEmpty()
+                ? chunks.stream().flatMap(chunk -> chunk.getCountsList().stream())
+                : ServiceTasks.count(
+                        new Services(api).list(),
+                        tasks,
+                        api.list(
+                                ControlGrpc.getListNodesMethod(),
+                                ListRequest.getDefaultInstance(),
+                                NodeList::getNodesList))
+                        .stream();
+        return counts.collect(Collectors.toMap(TaskCounts::getServiceId, Function.identity()));
+    }
 }

@@ -7,9 +7,6 @@ import org.skep.protocol.upgrade.Upgrade;
 /** Upgrades Skep on all nodes. Each node reports its progress in the node description. */
 public interface Upgrades {
 
-    /** Returns the current or last upgrade. Its versions are empty if the swarm was never upgraded. */
-    Upgrade get();
-
     /**
      * Uploads a release archive: stores the archive on this manager and checks that this node can run it. No upgrade
      * starts yet.
@@ -29,14 +26,4 @@ public interface Upgrades {
      *     format of the cluster state
      */
     Upgrade begin(Release release);
-
-    /**
-     * Rolls all nodes back to the version before the last upgrade, even if that upgrade is in progress. A second call
-     * does not undo the rollback.
-     *
-     * @throws org.skep.api.SkepException {@code NO_VERSION_BEFORE} if there is no previous version; {@code NO_WAY_BACK}
-     *     if the previous version cannot read the current format of the cluster state; {@code ROLLBACK_UNDER_WAY} if a
-     *     rollback is already in progress; {@code UP_TO_DATE} if all nodes are already rolled back
-     */
-    Upgrade rollBack();
 }

@@ -5,29 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.StubControl;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
-import org.skep.protocol.NodeSpec;
 
 class NodesTest {
 
-    /** Resolves every reference to the first node. */
-    private record FixedNodes(List<Node> list) implements Nodes {
-
-        @Override
-        public Node get(String reference) {
-            return list.get(0);
-        }
-
-        @Override
-        public Node update(String id, long version, NodeSpec spec, boolean force) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void remove(String reference, boolean force) {
-            throw new UnsupportedOperationException();
-        }
+    /** Resolves a name to the first node that has the name. */
+    private static Nodes nodes(List<Node> all) {
+        return new StubControl(new FakeLeader().nodes(() -> all)).nodes();
     }
 
     private static Node node(String id, String hostname) {
@@ -40,11 +27,11 @@ class NodesTest {
     @Test
     void removalRequiresAnIdOrAUniqueName() {
         Node live = node("n1", "host1");
-        Nodes twins = new FixedNodes(List.of(live, node("n2", "host1")));
+        Nodes twins = nodes(List.of(live, node("n2", "host1")));
 
         assertThatThrownBy(() -> twins.getForRemoval("host1")).hasMessage("node host1 is ambiguous (2 matches found)");
         assertThat(twins.getForRemoval("n1")).isEqualTo(live);
-        assertThat(new FixedNodes(List.of(live, node("n2", "host2"))).getForRemoval("host1"))
+        assertThat(nodes(List.of(live, node("n2", "host2"))).getForRemoval("host1"))
                 .isEqualTo(live);
     }
 }

@@ -16,6 +16,7 @@ import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.Node;
 import org.skep.protocol.Times;
 import org.skep.protocol.control.CapacityUsage;
+import org.skep.protocol.control.Managers;
 import org.skep.protocol.value.ByteSize;
 import org.skep.protocol.value.HumanDurations;
 import org.skep.shell.commands.KeyValueLayout;
@@ -46,7 +47,9 @@ record SwarmSection(
                     status,
                     Optional.of(cluster),
                     control.nodes().list(),
-                    control.clusters().managers().capacity(),
+                    Optional.of(control.clusters().managers())
+                            .filter(Managers::hasCapacity)
+                            .map(Managers::getCapacity),
                     status.error());
         } catch (SkepException e) {
             // Without a leader, a manager can still report its own status.

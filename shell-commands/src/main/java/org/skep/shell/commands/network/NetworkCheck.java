@@ -17,9 +17,11 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
+import org.skep.protocol.control.NetworkPathList;
 import org.skep.protocol.reach.NetworkPath;
 import org.skep.shell.commands.completion.NetworkNames;
 import picocli.CommandLine.Command;
@@ -54,7 +56,8 @@ public final class NetworkCheck implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        List<NetworkPath> paths = control.networks().check(network);
+        List<NetworkPath> paths = control.leader()
+                .list(leader -> leader.checkNetwork(LeaderStub.reference(network)), NetworkPathList::getPathsList);
         if (paths.isEmpty()) {
             session.err().print("fewer than two hosts have tasks on network " + network + ": no paths to check\n");
             session.err().flush();

@@ -142,7 +142,7 @@ public final class NetworkCreate implements ShellCommand {
         if (!subnets.isEmpty()) {
             spec.setIpam(ipam());
         }
-        Network created = control.networks().create(spec.build());
+        Network created = control.leader().call(leader -> leader.createNetwork(spec.build()));
         if (attachable && created.getSpansSwarm()) {
             // Wait for the local engine, because the next command may be a "docker run" on this network.
             for (ContainerNetworks engine : engines) {

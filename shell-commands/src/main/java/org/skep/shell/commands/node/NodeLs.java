@@ -23,6 +23,7 @@ import org.skep.protocol.ManagerStatus;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.RaftMemberStatus;
+import org.skep.protocol.control.RootCertificateRequest;
 import org.skep.shell.commands.listing.FilterKeys;
 import org.skep.shell.commands.listing.FilterOption;
 import org.skep.shell.commands.listing.NaturalOrder;
@@ -101,7 +102,10 @@ public final class NodeLs implements ShellCommand {
 
     private String rootCertificate() {
         try {
-            return control.clusters().rootCertificate().strip();
+            return control.leader()
+                    .call(leader -> leader.getRootCertificate(RootCertificateRequest.getDefaultInstance()))
+                    .getPem()
+                    .strip();
         } catch (SkepException e) {
             return "";
         }

@@ -11,6 +11,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.extension.PurgePluginRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -33,7 +34,9 @@ public final class PluginPurge implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        control.plugins().purge(bundle);
+        control.leader()
+                .call(leader -> leader.purgePlugin(
+                        PurgePluginRequest.newBuilder().setPlugin(bundle).build()));
         return Outcome.text(bundle);
     }
 }

@@ -10,6 +10,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.PluginNames;
@@ -40,7 +41,7 @@ public final class PluginRm implements ShellCommand {
     @Override
     public Outcome run(Session session) {
         return Outcome.each(references, reference -> {
-            control.plugins().remove(reference);
+            control.leader().call(leader -> leader.removePlugin(LeaderStub.reference(reference)));
             return Outcome.text(reference);
         });
     }

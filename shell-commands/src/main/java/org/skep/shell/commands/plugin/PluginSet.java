@@ -89,7 +89,7 @@ public final class PluginSet implements ShellCommand {
             String value = assignment.substring(equals + 1);
             request.putValues(key, value.equals("-") ? session.secret("Enter " + key + ": ") : value);
         }
-        control.plugins().changeSettings(request.build());
+        control.leader().call(leader -> leader.setPluginSettings(request.build()));
         // The entry for the command masks all parameters.
         session.audit(
                 "plugin-set",

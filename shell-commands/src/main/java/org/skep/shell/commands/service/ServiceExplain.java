@@ -12,9 +12,11 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
-import org.skep.control.Services;
+import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.control.Explanation;
+import org.skep.protocol.control.ExplanationList;
 import org.skep.shell.commands.completion.ServiceNames;
 import org.skep.shell.commands.listing.TableText;
 import picocli.CommandLine.Command;
@@ -47,14 +49,19 @@ public final class ServiceExplain implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        List<Services.Explanation> explanations = services.stream()
+        List<Explanation> explanations = services.stream()
                 .distinct()
-                .flatMap(service -> control.services().explain(service).stream())
+                .flatMap(service -> control
+                        .leader()
+                        .list(
+                                leader -> leader.explainService(LeaderStub.reference(service)),
+                                ExplanationList::getExplanationsList)
+                        .stream())
                 .toList();
-        List<Column<Services.Explanation>> columns = List.of(
-                Column.of("ID", "ID", explanation -> TableText.shortId(explanation.task(), options.noTrunc())),
-                Column.of("TASK", "Task", Services.Explanation::subject),
-                Column.of("WHY", "Why", explanation -> String.join("; ", explanation.reasons())));
+        List<Column<Explanation>> columns = List.of(
+                Column.of("ID", "ID", explanation -> TableText.shortId(explanation.getTask(), options.noTrunc())),
+                Column.of("TASK", "Task", Explanation::getSubject),
+                Column.of("WHY", "Why", explanation -> String.join("; ", explanation.getReasonsList())));
         return Outcome.table(columns, explanations, options);
     }
 }

@@ -15,9 +15,11 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Times;
+import org.skep.protocol.control.RevisionList;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.value.HumanDurations;
@@ -82,7 +84,13 @@ public final class ServiceHistory implements ShellCommand {
                         "CreatedAt",
                         row -> TableText.timestamp(
                                 Times.instant(row.revision.getMeta().getCreatedAt()))));
-        return Outcome.table(columns, rows(control.services().history(service)), options);
+        return Outcome.table(
+                columns,
+                rows(control.leader()
+                        .list(
+                                leader -> leader.getServiceHistory(LeaderStub.reference(service)),
+                                RevisionList::getRevisionsList)),
+                options);
     }
 
     private static String formatRequester(Requester requester, boolean noTrunc) {

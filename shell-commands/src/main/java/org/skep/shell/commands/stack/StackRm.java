@@ -13,8 +13,10 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.control.StackChangeList;
 import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.progress.ServiceWaiter;
@@ -58,7 +60,8 @@ public final class StackRm implements ShellCommand {
     public Outcome run(Session session) throws InterruptedException {
         List<StackChange> removed = new ArrayList<>();
         Outcome outcome = Outcome.each(stacks, stack -> {
-            List<StackChange> changes = control.stacks().remove(stack);
+            List<StackChange> changes = control.leader()
+                    .list(leader -> leader.removeStack(LeaderStub.reference(stack)), StackChangeList::getChangesList);
             removed.addAll(changes);
             if (changes.isEmpty()) {
                 session.err().println("Nothing found in stack: " + stack);

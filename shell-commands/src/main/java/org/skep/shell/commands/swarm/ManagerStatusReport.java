@@ -10,10 +10,11 @@ import java.util.stream.Stream;
 import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.control.Clusters;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
 import org.skep.protocol.Node;
+import org.skep.protocol.control.Manager;
+import org.skep.protocol.control.Managers;
 import org.skep.shell.commands.KeyValueLayout;
 import org.skep.shell.commands.listing.NaturalOrder;
 
@@ -24,12 +25,12 @@ import org.skep.shell.commands.listing.NaturalOrder;
  * @param managersStatus the Raft status of all managers
  * @param changingRoles nodes whose role is changing; their status message reports the progress
  */
-record ManagerStatusReport(Swarm.Status localStatus, Clusters.ManagersStatus managersStatus, List<Node> changingRoles) {
+record ManagerStatusReport(Swarm.Status localStatus, Managers managersStatus, List<Node> changingRoles) {
 
     private static final List<Column<Row>> COLUMNS = List.of(
-            Column.of("ID", "ID", row -> row.manager().nodeId() + (row.self() ? " *" : "")),
-            Column.of("HOSTNAME", "Hostname", row -> row.manager().hostname()),
-            Column.of("ADDRESS", "Address", row -> row.manager().address()),
+            Column.of("ID", "ID", row -> row.manager().getNodeId() + (row.self() ? " *" : "")),
+            Column.of("HOSTNAME", "Hostname", row -> row.manager().getHostname()),
+            Column.of("ADDRESS", "Address", row -> row.manager().getAddress()),
             Column.of("STATUS", "Status", row -> state(row.manager())),
             Column.of("LAG", "Lag", row -> lag(row.manager())));
     private static final List<String> NUMBER_WORDS =
@@ -39,9 +40,9 @@ record ManagerStatusReport(Swarm.Status localStatus, Clusters.ManagersStatus man
         List<String> lines = new ArrayList<>(new KeyValueLayout()
                 .field("Cluster ID", localStatus.clusterId())
                 .field("Leader", leaderName())
-                .field("Term", managersStatus.term())
-                .field("Commit index", managersStatus.commitIndex())
-                .field("Applied index", managersStatus.appliedIndex())
+                .field("Term", managersStatus.getTerm())
+                .field("Commit index", managersStatus.getCommitIndex())
+                .field("Applied index", managersStatus.getAppliedIndex())
                 .field("Fault tolerance", describeFaultTolerance())
                 .lines());
         lines.add("");
@@ -57,11 +58,11 @@ record ManagerStatusReport(Swarm.Status localStatus, Clusters.ManagersStatus man
         return new Outcome.Several(parts, List.of());
     }
 
-    private Row toRow(Clusters.Manager manager) {
-        return new Row(manager, manager.nodeId().equals(localStatus.nodeId()));
+    private Row toRow(Manager manager) {
+        return new Row(manager, manager.getNodeId().equals(localStatus.nodeId()));
     }
 
-    private record Row(Clusters.Manager manager, boolean self) {}
+    private record Row(Manager manager, boolean self) {}
 
     /**
      * Returns the data for {@code --format}.
@@ -73,15 +74,15 @@ record ManagerStatusReport(Swarm.Status localStatus, Clusters.ManagersStatus man
         tree.put("LocalNodeState", localStatus.state().name().toLowerCase(Locale.ROOT));
         tree.put("ClusterID", localStatus.clusterId());
         tree.put("NodeID", localStatus.nodeId());
-        tree.put("AnsweredBy", managersStatus.answeredBy());
-        tree.put("Leader", managersStatus.leader());
-        tree.put("Term", managersStatus.term());
-        tree.put("CommitIndex", managersStatus.commitIndex());
-        tree.put("AppliedIndex", managersStatus.appliedIndex());
+        tree.put("AnsweredBy", managersStatus.getAnsweredBy());
+        tree.put("Leader", managersStatus.getLeader());
+        tree.put("Term", managersStatus.getTerm());
+        tree.put("CommitIndex", managersStatus.getCommitIndex());
+        tree.put("AppliedIndex", managersStatus.getAppliedIndex());
         tree.put("StateIndex", stateDigest.index());
         tree.put("StateDigest", stateDigest.digest());
-        tree.put("LostQuorum", managersStatus.lostQuorum());
-        tree.put("MayFail", managersStatus.mayFail());
+        tree.put("LostQuorum", managersStatus.getLostQuorum());
+        tree.put("MayFail", managersStatus.getMayFail());
         tree.put("FaultTolerance", describeFaultTolerance());
         tree.put("Managers", sortedManagers().map(ManagerStatusReport::tree).toList());
         tree.put(
@@ -96,65 +97,65 @@ record ManagerStatusReport(Swarm.Status localStatus, Clusters.ManagersStatus man
         return tree;
     }
 
-    private static Map<String, Object> tree(Clusters.Manager manager) {
+    private static Map<String, Object> tree(Manager manager) {
         Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("NodeID", manager.nodeId());
-        tree.put("Hostname", manager.hostname());
-        tree.put("Addr", manager.address());
-        tree.put("Voter", manager.voter());
-        tree.put("Leader", manager.leader());
-        tree.put("Reachable", manager.reachable());
-        tree.put("Lag", manager.lag());
+        tree.put("NodeID", manager.getNodeId());
+        tree.put("Hostname", manager.getHostname());
+        tree.put("Addr", manager.getAddress());
+        tree.put("Voter", manager.getVoter());
+        tree.put("Leader", manager.getLeader());
+        tree.put("Reachable", manager.getReachable());
+        tree.put("Lag", manager.getLag());
         return tree;
     }
 
-    private Stream<Clusters.Manager> sortedManagers() {
-        return managersStatus.managers().stream()
-                .sorted(Comparator.comparing(Clusters.Manager::hostname, new NaturalOrder())
-                        .thenComparing(Clusters.Manager::nodeId));
+    private Stream<Manager> sortedManagers() {
+        return managersStatus.getManagersList().stream()
+                .sorted(Comparator.comparing(Manager::getHostname, new NaturalOrder())
+                        .thenComparing(Manager::getNodeId));
     }
 
     private String leaderName() {
-        if (managersStatus.leader().isEmpty()) {
+        if (managersStatus.getLeader().isEmpty()) {
             return "none";
         }
-        return managersStatus.managers().stream()
-                .filter(manager -> manager.nodeId().equals(managersStatus.leader()))
-                .map(manager -> manager.hostname().isEmpty() ? manager.address() : manager.hostname())
+        return managersStatus.getManagersList().stream()
+                .filter(manager -> manager.getNodeId().equals(managersStatus.getLeader()))
+                .map(manager -> manager.getHostname().isEmpty() ? manager.getAddress() : manager.getHostname())
                 .findFirst()
-                .orElse(managersStatus.leader());
+                .orElse(managersStatus.getLeader());
     }
 
     /** Describes how many managers may fail, or how to recover if quorum is lost. */
     private String describeFaultTolerance() {
-        List<Clusters.Manager> voters = managersStatus.managers().stream()
-                .filter(Clusters.Manager::voter)
+        List<Manager> voters = managersStatus.getManagersList().stream()
+                .filter(Manager::getVoter)
                 .toList();
-        if (managersStatus.lostQuorum()) {
-            long reachable = voters.stream().filter(Clusters.Manager::reachable).count();
+        if (managersStatus.getLostQuorum()) {
+            long reachable = voters.stream().filter(Manager::getReachable).count();
             return "quorum is lost: " + reachable + " of " + voters.size() + " managers "
                     + (reachable == 1 ? "is" : "are")
                     + " reachable. Restore the others; if they are permanently lost, run"
                     + " 'swarm init --force-new-cluster' on this node";
         }
-        String tolerance = spellOut(managersStatus.mayFail()) + " more manager"
-                + (managersStatus.mayFail() > 1 ? "s" : "") + " may fail";
-        return managersStatus.mayFail() > 0 ? tolerance : "no manager may fail";
+        String tolerance = spellOut(managersStatus.getMayFail()) + " more manager"
+                + (managersStatus.getMayFail() > 1 ? "s" : "") + " may fail";
+        return managersStatus.getMayFail() > 0 ? tolerance : "no manager may fail";
     }
 
     private static String spellOut(int number) {
         return number < NUMBER_WORDS.size() ? NUMBER_WORDS.get(number) : String.valueOf(number);
     }
 
-    private static String state(Clusters.Manager manager) {
-        if (manager.leader()) {
+    private static String state(Manager manager) {
+        if (manager.getLeader()) {
             return "Leader";
         }
-        String reachability = manager.reachable() ? "Reachable" : "Unreachable";
-        return manager.voter() ? reachability : reachability + " (joining)";
+        String reachability = manager.getReachable() ? "Reachable" : "Unreachable";
+        return manager.getVoter() ? reachability : reachability + " (joining)";
     }
 
-    private static String lag(Clusters.Manager manager) {
-        return manager.lag() < 0 ? "unknown" : String.valueOf(manager.lag());
+    private static String lag(Manager manager) {
+        return manager.getLag() < 0 ? "unknown" : String.valueOf(manager.getLag());
     }
 }

@@ -15,7 +15,7 @@ import org.skep.api.command.StillRunning;
 import org.skep.control.Control;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.placement.Rebalancer.Move;
+import org.skep.protocol.control.Move;
 import org.skep.shell.commands.progress.ProgressDisplay;
 import org.skep.shell.commands.progress.ProgressLine;
 import org.skep.shell.commands.progress.WaitLoop;
@@ -69,7 +69,7 @@ record RebalanceProgress(Control control, Session session, List<Move> moves, Fun
         return moves.stream()
                 .collect(Collectors.toMap(
                         Function.identity(),
-                        move -> stage(Optional.ofNullable(tasks.get(move.taskId())), move, activePlacements)));
+                        move -> stage(Optional.ofNullable(tasks.get(move.getTask())), move, activePlacements)));
     }
 
     /**
@@ -82,7 +82,7 @@ record RebalanceProgress(Control control, Session session, List<Move> moves, Fun
             return Stage.MOVED;
         }
         SlotPlacement target =
-                new SlotPlacement(task.get().getServiceId(), task.get().getSlot(), move.toNode());
+                new SlotPlacement(task.get().getServiceId(), task.get().getSlot(), move.getToNode());
         if (!isActive(task.get())) {
             return activePlacements.contains(target) ? Stage.MOVED : Stage.STAYED;
         }
@@ -109,7 +109,7 @@ record RebalanceProgress(Control control, Session session, List<Move> moves, Fun
 
     private ProgressLine line(Move move, Stage stage) {
         String text = taskNameOf.apply(move) + ": " + stage.name().toLowerCase(Locale.ROOT);
-        return new ProgressLine(move.taskId(), text, stage == Stage.WAITING ? "" : text);
+        return new ProgressLine(move.getTask(), text, stage == Stage.WAITING ? "" : text);
     }
 
     private void failIfNotMoved(Map<Move, Stage> stages) {

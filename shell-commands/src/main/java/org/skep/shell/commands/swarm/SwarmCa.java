@@ -15,6 +15,9 @@ import org.skep.control.Clusters;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.control.RootCertificateRequest;
+import org.skep.protocol.control.Rotation;
+import org.skep.protocol.control.RotationRequest;
 import org.skep.shell.commands.TextFile;
 import org.skep.shell.commands.flag.UnsupportedFlags;
 import org.skep.shell.commands.progress.ProgressDisplay;
@@ -95,7 +98,10 @@ public final class SwarmCa implements ShellCommand {
             requireRotate("--ca-cert", certificateFile);
             requireRotate("--ca-key", keyFile);
         }
-        return Outcome.text(control.clusters().rootCertificate().strip());
+        return Outcome.text(control.leader()
+                .call(leader -> leader.getRootCertificate(RootCertificateRequest.getDefaultInstance()))
+                .getPem()
+                .strip());
     }
 
     private void requireRotate(String flag, Object value) {
@@ -124,18 +130,19 @@ public final class SwarmCa implements ShellCommand {
 
     private void await(Session session) throws InterruptedException {
         ProgressDisplay display = quiet ? ProgressDisplay.NONE : ProgressDisplay.forSession(session);
-        WaitLoop.every(POLL_INTERVAL, () -> control.clusters().rotation())
+        WaitLoop.every(POLL_INTERVAL, () -> control.leader()
+                        .call(leader -> leader.getRotation(RotationRequest.getDefaultInstance())))
                 .progress(rotation -> display.show(List.of(line(rotation))))
                 .detachedMessage(
                         "Operation continuing in background.\nUse `info` to see whether it is still in progress.")
-                .until(rotation -> !rotation.underWay());
+                .until(rotation -> !rotation.getUnderWay());
     }
 
-    private static ProgressLine line(Clusters.Rotation rotation) {
+    private static ProgressLine line(Rotation rotation) {
         String label = "rotated TLS certificates";
-        int rotated = rotation.underWay() ? rotation.rotatedNodes() : rotation.nodes();
-        String count = rotated + "/" + rotation.nodes() + " nodes";
-        int filledWidth = rotation.nodes() == 0 ? 0 : BAR_WIDTH * rotated / rotation.nodes();
+        int rotated = rotation.getUnderWay() ? rotation.getRotatedNodes() : rotation.getNodes();
+        String count = rotated + "/" + rotation.getNodes() + " nodes";
+        int filledWidth = rotation.getNodes() == 0 ? 0 : BAR_WIDTH * rotated / rotation.getNodes();
         String bar = "[" + "=".repeat(filledWidth) + ">" + " ".repeat(BAR_WIDTH - filledWidth) + "]";
         return new ProgressLine(label, label + ":  " + bar + " " + count, label + ": " + count);
     }

@@ -20,7 +20,9 @@ import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
-import org.skep.protocol.placement.Rebalancer.Move;
+import org.skep.protocol.control.Move;
+import org.skep.protocol.control.MoveList;
+import org.skep.protocol.control.RebalanceRequest;
 import org.skep.shell.commands.value.NumberParser;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -76,11 +78,17 @@ public final class SwarmRebalance implements ShellCommand {
     public Outcome run(Session session) throws InterruptedException {
         Map<String, String> taskNamesById =
                 control.tasks().list().stream().collect(Collectors.toMap(Task::getId, TaskNames::of));
-        List<Move> moves = control.clusters().rebalance(dryRun, maxParallel);
+        List<Move> moves = control.leader()
+                .list(
+                        leader -> leader.rebalance(RebalanceRequest.newBuilder()
+                                .setDryRun(dryRun)
+                                .setMaxParallel(maxParallel)
+                                .build()),
+                        MoveList::getMovesList);
         Map<String, String> hostnamesByNodeId = control.nodes().list().stream()
                 .collect(Collectors.toMap(
                         Node::getId, node -> node.getDescription().getHostname()));
-        Function<Move, String> taskNameOf = move -> taskNamesById.getOrDefault(move.taskId(), move.taskId());
+        Function<Move, String> taskNameOf = move -> taskNamesById.getOrDefault(move.getTask(), move.getTask());
         if (!dryRun && !detach && !moves.isEmpty()) {
             new RebalanceProgress(control, session, moves, taskNameOf).await();
         }
@@ -90,9 +98,10 @@ public final class SwarmRebalance implements ShellCommand {
                         Column.of(
                                 "FROM",
                                 "From",
-                                move -> hostnamesByNodeId.getOrDefault(move.fromNode(), move.fromNode())),
-                        Column.of("TO", "To", move -> hostnamesByNodeId.getOrDefault(move.toNode(), move.toNode())),
-                        Column.hidden("TASK ID", "TaskID", Move::taskId)),
+                                move -> hostnamesByNodeId.getOrDefault(move.getFromNode(), move.getFromNode())),
+                        Column.of(
+                                "TO", "To", move -> hostnamesByNodeId.getOrDefault(move.getToNode(), move.getToNode())),
+                        Column.hidden("TASK ID", "TaskID", Move::getTask)),
                 moves,
                 options);
     }

@@ -15,12 +15,12 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.Endpoint;
-import org.skep.control.Clusters;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
+import org.skep.protocol.control.Managers;
 import org.skep.shell.commands.FormatOption;
 import org.skep.shell.commands.KeyValueLayout;
 import org.skep.shell.commands.node.RoleChange;
@@ -51,9 +51,9 @@ public final class SwarmStatus implements ShellCommand {
         Swarm.Status status = swarm.status();
         // A manager can report the Raft status even without a leader, so only the states LOCKED and ERROR are excluded.
         if (status.manager() && status.state() != Swarm.State.LOCKED && status.state() != Swarm.State.ERROR) {
-            Clusters.ManagersStatus managersStatus = control.clusters().managers();
+            Managers managersStatus = control.clusters().managers();
             ManagerStatusReport report = new ManagerStatusReport(
-                    status, managersStatus, managersStatus.leader().isEmpty() ? List.of() : nodesChangingRole());
+                    status, managersStatus, managersStatus.getLeader().isEmpty() ? List.of() : nodesChangingRole());
             // copy() returns the applied index and the digest of this manager's copy of the cluster state.
             return format.isSet() ? format.print(report.tree(control.copy())) : report.print();
         }

@@ -98,10 +98,12 @@ public final class SwarmUpgrade implements ShellCommand {
             return progress(session);
         }
         if (dryRun) {
-            return plan(rollback ? rollbackTarget(control.upgrades().get()) : uploadRelease(session));
+            return plan(rollback ? rollbackTarget(control.clusters().get().getUpgrade()) : uploadRelease(session));
         }
-        Upgrade upgrade =
-                rollback ? control.upgrades().rollBack() : control.upgrades().begin(uploadRelease(session));
+        // An empty release requests a rollback.
+        Upgrade upgrade = rollback
+                ? control.leader().call(leader -> leader.beginUpgrade(Release.getDefaultInstance()))
+                : control.upgrades().begin(uploadRelease(session));
         return Outcome.text(
                 "Upgrading the nodes to " + upgrade.getTo().getVersion() + ": run \"swarm upgrade\" to check progress");
     }
@@ -133,7 +135,7 @@ public final class SwarmUpgrade implements ShellCommand {
                 ? List.of()
                 : new UpgradeOrder(
                                 release.getVersion(),
-                                control.clusters().managers().leader())
+                                control.clusters().managers().getLeader())
                         .steps(nodes);
         for (List<Node> step : steps) {
             int number = rows.isEmpty() ? 1 : rows.get(rows.size() - 1).number() + 1;
@@ -154,7 +156,7 @@ public final class SwarmUpgrade implements ShellCommand {
     }
 
     private Outcome progress(Session session) {
-        Upgrade upgrade = control.upgrades().get();
+        Upgrade upgrade = control.clusters().get().getUpgrade();
         List<NodeUpgradeStatus> statuses =
                 NodeUpgradeStatus.of(upgrade, control.nodes().list());
         if (upgrade.hasTo() && !upgrade.hasFinishedAt()) {

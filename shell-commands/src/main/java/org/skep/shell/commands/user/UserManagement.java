@@ -171,7 +171,8 @@ public final class UserManagement {
     }
 
     private UserChangeResult change(String name, UserChange.Builder change, Session session) {
-        UserChangeResult result = control.users().change(change.setName(name).build());
+        UserChangeResult result = control.leader()
+                .call(leader -> leader.changeUser(change.setName(name).build()));
         result.getWarningsList().forEach(warning -> warn(session, warning));
         return result;
     }

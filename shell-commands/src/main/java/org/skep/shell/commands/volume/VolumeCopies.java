@@ -10,6 +10,8 @@ import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.control.FindVolumeCopiesRequest;
+import org.skep.protocol.control.VolumeList;
 import org.skep.protocol.value.HumanDurations;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
@@ -20,9 +22,14 @@ public record VolumeCopies(Control control) {
 
     /** Returns the volumes with the copies that exist now. Managers of the previous release report only recorded copies. */
     public List<Volume> find(List<Volume> volumes, boolean onlyUnused) {
-        return volumes.isEmpty() || FeatureLevel.common(control.nodes().list()) < FeatureLevel.VOLUME_MARKERS
-                ? volumes
-                : control.volumes().findCopies(volumes, onlyUnused);
+        if (volumes.isEmpty() || FeatureLevel.common(control.nodes().list()) < FeatureLevel.VOLUME_MARKERS) {
+            return volumes;
+        }
+        FindVolumeCopiesRequest request = FindVolumeCopiesRequest.newBuilder()
+                .addAllVolumeIds(volumes.stream().map(Volume::getId).toList())
+                .setOnlyUnused(onlyUnused)
+                .build();
+        return control.leader().list(leader -> leader.findVolumeCopies(request), VolumeList::getVolumesList);
     }
 
     /** Returns one indented line for each copy, each after a line break. */

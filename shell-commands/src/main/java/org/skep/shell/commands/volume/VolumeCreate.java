@@ -91,12 +91,12 @@ public final class VolumeCreate implements ShellCommand {
                     command.commandLine(),
                     "conflicting volume names " + legacyName + " and " + name + ": specify only one");
         }
-        Volume volume = control.volumes()
-                .create(VolumeSpec.newBuilder()
+        Volume volume = control.leader()
+                .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
                         .setAnnotations(options.annotations(name.isEmpty() ? legacyName : name))
                         .setDriver(options.driver(driver))
                         .setRelocate(relocate)
-                        .build());
+                        .build()));
         return Outcome.text(volume.getSpec().getAnnotations().getName());
     }
 }

@@ -31,7 +31,10 @@ public record VolumeRemover(Control control, Session session) {
 
     /** @param shouldWarn selects the reasons for leftover data that cause a warning */
     public void remove(RemoveVolumeRequest.Builder request, Predicate<String> shouldWarn) {
-        control.volumes().remove(request.build()).stream().filter(shouldWarn).forEach(reason -> session.err()
-                .println("WARNING! Data of volume " + request.getReference() + " may be left on a node: " + reason));
+        control.leader().call(leader -> leader.removeVolume(request.build())).getLeftList().stream()
+                .filter(shouldWarn)
+                .forEach(reason -> session.err()
+                        .println("WARNING! Data of volume " + request.getReference() + " may be left on a node: "
+                                + reason));
     }
 }

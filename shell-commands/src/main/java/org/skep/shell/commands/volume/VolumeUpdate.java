@@ -1,5 +1,6 @@
 package org.skep.shell.commands.volume;
 
+import org.skep.protocol.Volume;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -76,6 +77,7 @@ public final class VolumeUpdate implements ShellCommand {
         if (startEmpty) {
             request.setStartEmpty(true);
         }
-        return Outcome.text(Names.of(control.volumes().update(request.build())));
+        Volume updated = control.leader().call(leader -> leader.updateVolume(request.build()));
+return Outcome.text(Names.of(updated));
     }
 }

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.command.Outcome;
 import org.skep.api.network.HostNetworking;
 import org.skep.api.node.NodeConfig;
-import org.skep.control.Clusters.ManagersStatus;
 import org.skep.protocol.control.CapacityUsage;
+import org.skep.protocol.control.Managers;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
@@ -76,20 +76,18 @@ class SystemInfoTest {
 
     @Test
     void showsManagerCapacity() {
-        control.cluster.status = new ManagersStatus(
-                "n",
-                "n",
-                1,
-                1,
-                1,
-                false,
-                0,
-                List.of(),
-                Optional.of(CapacityUsage.newBuilder()
+        control.cluster.status = Managers.newBuilder()
+                .setAnsweredBy("n")
+                .setLeader("n")
+                .setTerm(1)
+                .setCommitIndex(1)
+                .setAppliedIndex(1)
+                .setCapacity(CapacityUsage.newBuilder()
                         .setUsedBytes(100 << 20)
                         .setLimitBytes(400 << 20)
                         .putManagerBytes("host1", 400 << 20)
-                        .build()));
+                        .build())
+                .build();
 
         assertThat(CommandRunner.print(CommandRunner.run(
                         new SystemInfo(control, new FakeSwarm(), config, new FakeFeatures(), List.of()), session)))

@@ -20,6 +20,9 @@ import org.skep.control.Swarm;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
+import org.skep.protocol.control.Manager;
+import org.skep.protocol.control.Managers;
+import org.skep.protocol.control.Rotation;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
@@ -271,8 +274,13 @@ class SwarmCommandsTest {
 
     @Test
     void rotatesRootCa() {
-        control.cluster.rotations.add(new Clusters.Rotation(true, 0, 3));
-        control.cluster.rotations.add(new Clusters.Rotation(true, 1, 3));
+        control.cluster.rotations.add(
+                Rotation.newBuilder().setUnderWay(true).setNodes(3).build());
+        control.cluster.rotations.add(Rotation.newBuilder()
+                .setUnderWay(true)
+                .setRotatedNodes(1)
+                .setNodes(3)
+                .build());
         assertThat(CommandRunner.print(
                         CommandRunner.run(new SwarmCa(control), session, "--rotate", "--cert-expiry", "2h")))
                 .contains("root2");
@@ -329,20 +337,40 @@ class SwarmCommandsTest {
         assertThat(session.stderr()).contains("kept in /var/lib/skep/images-n1");
     }
 
-    private static Clusters.ManagersStatus threeManagers(String leader, boolean lost, int mayFail, boolean others) {
-        return new Clusters.ManagersStatus(
-                Fakes.NODE,
-                leader,
-                4,
-                120,
-                119,
-                lost,
-                mayFail,
-                List.of(
-                        new Clusters.Manager("node2", "host2", "10.0.0.2:2377", true, false, others, others ? 3 : -1),
-                        new Clusters.Manager(Fakes.NODE, "host1", "10.0.0.1:2377", true, !leader.isEmpty(), true, 0),
-                        new Clusters.Manager("node3", "host3", "10.0.0.3:2377", false, false, others, 7)),
-                Optional.empty());
+    private static Managers threeManagers(String leader, boolean lost, int mayFail, boolean others) {
+        return Managers.newBuilder()
+                .setAnsweredBy(Fakes.NODE)
+                .setLeader(leader)
+                .setTerm(4)
+                .setCommitIndex(120)
+                .setAppliedIndex(119)
+                .setLostQuorum(lost)
+                .setMayFail(mayFail)
+                .addAllManagers(List.of(
+                        Manager.newBuilder()
+                                .setNodeId("node2")
+                                .setHostname("host2")
+                                .setAddress("10.0.0.2:2377")
+                                .setVoter(true)
+                                .setReachable(others)
+                                .setLag(others ? 3 : -1)
+                                .build(),
+                        Manager.newBuilder()
+                                .setNodeId(Fakes.NODE)
+                                .setHostname("host1")
+                                .setAddress("10.0.0.1:2377")
+                                .setVoter(true)
+                                .setLeader(!leader.isEmpty())
+                                .setReachable(true)
+                                .build(),
+                        Manager.newBuilder()
+                                .setNodeId("node3")
+                                .setHostname("host3")
+                                .setAddress("10.0.0.3:2377")
+                                .setReachable(others)
+                                .setLag(7)
+                                .build()))
+                .build();
     }
 
     private String status(FakeSwarm node, String... words) {

@@ -11,7 +11,7 @@ import org.skep.protocol.Relocation;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.placement.Rebalancer.Move;
+import org.skep.protocol.control.Move;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
@@ -35,8 +35,17 @@ class SwarmRebalanceTest {
         control.nodes.add(Fakes.node());
         control.nodes.add(Fakes.node("n2", "host2", false));
         control.tasks.addAll(List.of(first, second));
-        control.cluster.moves =
-                List.of(new Move(first.getId(), Fakes.NODE, "n2"), new Move(second.getId(), Fakes.NODE, "n2"));
+        control.cluster.moves = List.of(
+                Move.newBuilder()
+                        .setTask(first.getId())
+                        .setFromNode(Fakes.NODE)
+                        .setToNode("n2")
+                        .build(),
+                Move.newBuilder()
+                        .setTask(second.getId())
+                        .setFromNode(Fakes.NODE)
+                        .setToNode("n2")
+                        .build());
     }
 
     private String run(String... words) {

@@ -3,16 +3,14 @@ package org.skep.shell.commands.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.skep.control.Clusters;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.control.Managers;
 import org.skep.protocol.upgrade.Release;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
@@ -27,8 +25,13 @@ class SwarmUpgradeTest {
 
     @BeforeEach
     void setUp() {
-        control.cluster.status =
-                new Clusters.ManagersStatus("node1", "node1", 1, 1, 1, false, 0, List.of(), Optional.empty());
+        control.cluster.status = Managers.newBuilder()
+                .setAnsweredBy("node1")
+                .setLeader("node1")
+                .setTerm(1)
+                .setCommitIndex(1)
+                .setAppliedIndex(1)
+                .build();
         for (int n = 1; n <= 4; n++) {
             Node.Builder node = Fakes.node("node" + n, "host" + n, n == 1).toBuilder();
             node.getDescriptionBuilder().setSkepVersion("1.0.0");
@@ -54,7 +57,7 @@ class SwarmUpgradeTest {
                 2     host3  1.0.0  2.0.0
                 3     host4  1.0.0  2.0.0
                 4     host1  1.0.0  2.0.0""");
-        assertThat(control.upgrades.get().hasTo()).isFalse();
+        assertThat(control.upgrades.upgrade.hasTo()).isFalse();
 
         assertThat(run("skep.tar.gz")).startsWith("Upgrading the nodes to 2.0.0: run");
         change(1, node -> node.getDescriptionBuilder().getNextVersionBuilder().setReady("2.0.0"));
@@ -91,7 +94,8 @@ class SwarmUpgradeTest {
     void uploadsSignature() {
         session.file("skep.sig", "signed");
         run("--signature", "skep.sig", "skep.tar.gz");
-        assertThat(control.upgrades.get().getTo().getSignature().toStringUtf8()).isEqualTo("signed");
+        assertThat(control.upgrades.upgrade.getTo().getSignature().toStringUtf8())
+                .isEqualTo("signed");
     }
 
     @ParameterizedTest
@@ -103,6 +107,6 @@ class SwarmUpgradeTest {
     })
     void rejectsInvalidArguments(String line, String reason) {
         assertThatThrownBy(() -> run(line.split(" "))).hasMessageContaining(reason);
-        assertThat(control.upgrades.get().hasTo()).isFalse();
+        assertThat(control.upgrades.upgrade.hasTo()).isFalse();
     }
 }

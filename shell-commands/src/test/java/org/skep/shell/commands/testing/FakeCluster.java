@@ -7,20 +7,28 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.control.Clusters;
+import org.skep.control.testing.FakeLeader;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeRole;
-import org.skep.protocol.placement.Rebalancer;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.Invitation;
+import org.skep.protocol.control.Managers;
+import org.skep.protocol.control.Move;
+import org.skep.protocol.control.MoveList;
+import org.skep.protocol.control.RootCertificate;
+import org.skep.protocol.control.Rotation;
+import org.skep.protocol.control.UnlockKey;
 
 /** A fake cluster whose tokens and keys contain their rotation count. */
-public final class FakeCluster implements Clusters {
+public final class FakeCluster {
 
     public Cluster cluster = cluster();
-    public ManagersStatus status = new ManagersStatus("", "", 0, 0, 0, false, 0, List.of(), Optional.empty());
+    public Managers status = Managers.getDefaultInstance();
     public List<String> managers = List.of("10.0.0.1:2377", "10.0.0.2:2377");
-    public Optional<Signer> signer;
+    public Optional<Clusters.Signer> signer;
     public final Deque<Rotation> rotations = new ArrayDeque<>();
-    public List<Rebalancer.Move> moves = List.of();
+    public List<Move> moves = List.of();
     public Runnable whenRebalanced = () -> {};
 
     /** The parallelism of the last rebalance; 0 for a dry run or if there was none. */
@@ -42,63 +50,51 @@ public final class FakeCluster implements Clusters {
         return cluster.build();
     }
 
-    @Override
-    public Cluster get() {
-        return cluster;
+    FakeCluster(FakeLeader leader, FakeUpgrades upgrades) {
+        leader.on(
+                ControlGrpc.getGetClusterMethod(),
+                request -> cluster.toBuilder().setUpgrade(upgrades.upgrade).build());
+        leader.on(ControlGrpc.getUpdateClusterMethod(), request -> {
+            cluster = cluster.toBuilder().setSpec(request.getSpec()).build();
+            return cluster;
+        });
+        leader.on(ControlGrpc.getGetJoinTokenMethod(), request -> {
+            rotated += request.getRotate() ? 1 : 0;
+            String secret = request.getRole() == NodeRole.NODE_ROLE_MANAGER ? "m" : "w";
+            return Invitation.newBuilder()
+                    .setToken("SWMTKN-1-digest-" + secret + rotated)
+                    .addAllManagers(managers)
+                    .build();
+        });
+        leader.on(ControlGrpc.getGetUnlockKeyMethod(), request -> {
+            if (!cluster.getSpec().getEncryptionConfig().getAutoLockManagers()) {
+                throw SkepException.state("NOT_AUTOLOCKED", "no unlock key is set", "");
+            }
+            rotated += request.getRotate() ? 1 : 0;
+            return UnlockKey.newBuilder().setKey("SWMKEY-1-" + rotated).build();
+        });
+        leader.on(ControlGrpc.getGetRootCertificateMethod(), request -> RootCertificate.newBuilder()
+                .setPem(rootCertificate())
+                .build());
+        leader.onChange(
+                ControlGrpc.getRotateRootMethod(),
+                request -> signer = request.hasSigner()
+                        ? Optional.of(new Clusters.Signer(
+                                request.getSigner().getCertificate(),
+                                request.getSigner().getKey()))
+                        : Optional.empty());
+        leader.on(
+                ControlGrpc.getGetRotationMethod(),
+                request -> rotations.isEmpty()
+                        ? Rotation.newBuilder().setRotatedNodes(3).setNodes(3).build()
+                        : rotations.remove());
+        leader.on(ControlGrpc.getRebalanceMethod(), request -> {
+            rebalanced = request.getDryRun() ? 0 : request.getMaxParallel();
+            whenRebalanced.run();
+            return MoveList.newBuilder().addAllMoves(moves).build();
+        });
+        leader.on(ControlGrpc.getGetManagersMethod(), request -> status);
     }
 
-    @Override
-    public Cluster update(long version, ClusterSpec spec) {
-        cluster = cluster.toBuilder().setSpec(spec).build();
-        return cluster;
-    }
-
-    @Override
-    public Invitation joinToken(NodeRole role, boolean rotate) {
-        rotated += rotate ? 1 : 0;
-        String secret = role == NodeRole.NODE_ROLE_MANAGER ? "m" : "w";
-        return new Invitation("SWMTKN-1-digest-" + secret + rotated, managers);
-    }
-
-    @Override
-    public String unlockKey(boolean rotate) {
-        if (!cluster.getSpec().getEncryptionConfig().getAutoLockManagers()) {
-            throw SkepException.state("NOT_AUTOLOCKED", "no unlock key is set", "");
-        }
-        rotated += rotate ? 1 : 0;
-        return "SWMKEY-1-" + rotated;
-    }
-
-    @Override
-    public String rootCertificate() {
-        return "-----BEGIN CERTIFICATE-----\nroot" + (signer == null ? 1 : 2) + "\n-----END CERTIFICATE-----\n";
-    }
-
-    @Override
-    public void updateAndRotateRoot(long version, ClusterSpec spec, Optional<Signer> given, long count) {
-        update(version, spec);
-        rotateRoot(given, count);
-    }
-
-    @Override
-    public void rotateRoot(Optional<Signer> given, long count) {
-        signer = given;
-    }
-
-    @Override
-    public Rotation rotation() {
-        return rotations.isEmpty() ? new Rotation(false, 3, 3) : rotations.remove();
-    }
-
-    @Override
-    public List<Rebalancer.Move> rebalance(boolean dryRun, int maxParallel) {
-        rebalanced = dryRun ? 0 : maxParallel;
-        whenRebalanced.run();
-        return moves;
-    }
-
-    @Override
-    public ManagersStatus managers() {
-        return status;
-    }
+public String rootCertificate() { return "-----BEGIN CERTIFICATE-----\nroot" + (signer == null ? 1 : 2) + "\n-----END CERTIFICATE-----\n"; }
 }

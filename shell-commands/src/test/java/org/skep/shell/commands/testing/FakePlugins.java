@@ -7,7 +7,9 @@ import java.util.Map;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
 import org.skep.control.Plugins;
+import org.skep.control.testing.FakeLeader;
 import org.skep.protocol.Node;
+import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.extension.ExtensionStatus;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.file.FileReference;
@@ -27,8 +29,11 @@ public final class FakePlugins implements Plugins, SwarmBundles {
 
     public final List<SetPluginSettingsRequest> settingsRequests = new ArrayList<>();
 
-    FakePlugins(List<Node> nodes) {
+    FakePlugins(FakeLeader leader, List<Node> nodes) {
         this.nodes = nodes;
+        leader.onChange(ControlGrpc.getRemovePluginMethod(), request -> all.remove(get(request.getReference())));
+        leader.onChange(ControlGrpc.getSetPluginSettingsMethod(), settingsRequests::add);
+        leader.onChange(ControlGrpc.getPurgePluginMethod(), request -> statuses.remove(request.getPlugin()));
     }
 
     @Override
@@ -76,27 +81,15 @@ public final class FakePlugins implements Plugins, SwarmBundles {
     }
 
     @Override
-    public void remove(String reference) {
-        all.remove(get(reference));
-    }
+public void remove(String name) { throw new UnsupportedOperationException(); }
 
-    @Override
-    public ExtensionStatus status(String reference) {
+@Override
+public ExtensionStatus status(String reference) {
         String owner =
                 statuses.containsKey(reference) ? reference : get(reference).getBundle();
         return statuses.getOrDefault(owner, ExtensionStatus.getDefaultInstance()).toBuilder()
                 .setOwner(owner)
                 .build();
-    }
-
-    @Override
-    public void changeSettings(SetPluginSettingsRequest request) {
-        settingsRequests.add(request);
-    }
-
-    @Override
-    public void purge(String bundle) {
-        statuses.remove(bundle);
     }
 
     @Override

@@ -2,53 +2,50 @@ package org.skep.shell.commands.testing;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
-import org.skep.control.Stacks;
+import org.skep.control.testing.FakeLeader;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.StackChangeList;
 import org.skep.protocol.control.StackRevision;
-import org.skep.protocol.revision.Requester;
+import org.skep.protocol.control.StackRevisionList;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 
 /** Records stack operations and returns preset results. */
-public final class FakeStacks implements Stacks {
+public final class FakeStacks {
 
     public final List<StackChange> changes = new ArrayList<>();
     public final List<StackRevision> revisions = new ArrayList<>();
     public final List<String> calls = new ArrayList<>();
     public StackSpec deployed = StackSpec.getDefaultInstance();
 
-    @Override
-    public List<StackChange> deploy(String stack, StackSpec spec, boolean prune, Requester by) {
-        calls.add("deploy " + stack + (prune ? " and prune" : "") + " by " + by.getUser());
-        deployed = spec;
-        return changes;
+    FakeStacks(FakeLeader leader) {
+        leader.on(ControlGrpc.getDeployStackMethod(), request -> {
+            String call = request.getStack() + (request.getPrune() ? " and prune" : "");
+            if (request.getDryRun()) {
+                calls.add("rehearse " + call);
+            } else {
+                calls.add("deploy " + call + " by " + request.getBy().getUser());
+                deployed = request.getSpec();
+            }
+            return result();
+        });
+        leader.on(ControlGrpc.getRollbackStackMethod(), request -> {
+            if (!request.getDryRun()) {
+                calls.add("rollback " + request.getStack()
+                        + (request.getRevision() == 0 ? "" : " to " + request.getRevision()));
+            }
+            return result();
+        });
+        leader.on(ControlGrpc.getGetStackHistoryMethod(), request -> StackRevisionList.newBuilder()
+                .addAllRevisions(revisions)
+                .build());
+        leader.on(ControlGrpc.getRemoveStackMethod(), request -> {
+            calls.add("remove " + request.getReference());
+            return result();
+        });
     }
 
-    @Override
-    public List<StackChange> rehearse(String stack, StackSpec spec, boolean prune) {
-        calls.add("rehearse " + stack + (prune ? " and prune" : ""));
-        return changes;
-    }
-
-    @Override
-    public List<StackChange> rollback(String stack, OptionalLong revision, Requester by) {
-        calls.add("rollback " + stack + (revision.isPresent() ? " to " + revision.getAsLong() : ""));
-        return changes;
-    }
-
-    @Override
-    public List<StackChange> rehearseRollback(String stack, OptionalLong revision) {
-        return changes;
-    }
-
-    @Override
-    public List<StackRevision> history(String stack) {
-        return revisions;
-    }
-
-    @Override
-    public List<StackChange> remove(String stack) {
-        calls.add("remove " + stack);
-        return changes;
+    private StackChangeList result() {
+        return StackChangeList.newBuilder().addAllChanges(changes).build();
     }
 }

@@ -6,6 +6,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import org.skep.api.SkepException;
 import org.skep.control.Upgrades;
+import org.skep.control.testing.FakeLeader;
+import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.upgrade.Release;
 import org.skep.protocol.upgrade.Upgrade;
 
@@ -14,9 +16,8 @@ public final class FakeUpgrades implements Upgrades {
 
     public Upgrade upgrade = Upgrade.getDefaultInstance();
 
-    @Override
-    public Upgrade get() {
-        return upgrade;
+    FakeUpgrades(FakeLeader leader) {
+        leader.on(ControlGrpc.getBeginUpgradeMethod(), request -> begin(upgrade.getFrom()));
     }
 
     @Override
@@ -42,10 +43,5 @@ public final class FakeUpgrades implements Upgrades {
                 .setFrom(Release.newBuilder().setVersion("1.0.0"))
                 .build();
         return upgrade;
-    }
-
-    @Override
-    public Upgrade rollBack() {
-        return begin(upgrade.getFrom());
     }
 }

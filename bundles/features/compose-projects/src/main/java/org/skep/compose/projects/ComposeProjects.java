@@ -14,6 +14,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.control.Control;
+import org.skep.control.LeaderStub;
 import org.skep.control.Stacks;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -22,6 +23,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.control.RemoveVolumeRequest;
+import org.skep.protocol.control.StackChangeList;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.shell.commands.volume.VolumeRemover;
@@ -106,7 +108,8 @@ public record ComposeProjects(
             ProjectServices projectServices = new ProjectServices(control, project);
             stopAndWait(projectServices, projectServices.all(), killAfter);
         }
-        return control.stacks().remove(project);
+        return control.leader()
+                .list(leader -> leader.removeStack(LeaderStub.reference(project)), StackChangeList::getChangesList);
     }
 
     /**

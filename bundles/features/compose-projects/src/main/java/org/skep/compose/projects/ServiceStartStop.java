@@ -8,11 +8,13 @@ import java.util.Map;
 import java.util.function.Function;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
+import org.skep.control.LeaderStub;
 import org.skep.control.status.Goal;
 import org.skep.control.status.TaskStatuses;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
+import org.skep.protocol.control.RevisionList;
 import org.skep.shell.commands.ConflictRetry;
 import org.skep.shell.commands.progress.DownNodes;
 import org.skep.shell.commands.progress.StackConvergence;
@@ -112,7 +114,12 @@ record ServiceStartStop(Control control, InstantSource clock, Session session) {
         if (current.getReplicasBeforeStop() > 0) {
             return current.getReplicasBeforeStop();
         }
-        return control.services().history(current.getId()).stream()
+        return control
+                .leader()
+                .list(
+                        leader -> leader.getServiceHistory(LeaderStub.reference(current.getId())),
+                        RevisionList::getRevisionsList)
+                .stream()
                 .map(revision -> revision.getSpec().getReplicated().getReplicas())
                 .filter(replicas -> replicas > 0)
                 .findFirst()

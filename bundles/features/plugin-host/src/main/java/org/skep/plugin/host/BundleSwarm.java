@@ -18,7 +18,7 @@ import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
 import org.skep.api.swarm.Watch;
-import org.skep.control.LeaderCalls;
+import org.skep.control.Control;
 
 /** The {@link Swarm} service. Each bundle gets an instance that acts under the bundle's symbolic name. */
 @Component(scope = ServiceScope.BUNDLE)
@@ -27,10 +27,12 @@ public final class BundleSwarm implements Swarm {
     private final PluginSwarm swarm;
 
     @Activate
-    public BundleSwarm(ComponentContext component, @Reference SwarmAccess access, @Reference LeaderCalls calls) {
+    public BundleSwarm(ComponentContext component, @Reference SwarmAccess access, @Reference Control control) {
         SwarmContext context = access.context();
         swarm = new PluginSwarm(
-                component.getUsingBundle().getSymbolicName(), context, new RemoteLeaderAccess(context.store(), calls));
+                component.getUsingBundle().getSymbolicName(),
+                context,
+                new RemoteLeaderAccess(context.store(), control));
     }
 
     @Deactivate

@@ -2,20 +2,24 @@ package org.skep.plugin.host;
 
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.LeaderCalls;
+import org.skep.control.Control;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
+import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.extension.PluginTransaction;
 import org.skep.store.View;
 
 /** Sends writes to the leader, and reads this manager's copy of the state once that copy has caught up. */
-public record RemoteLeaderAccess(ManagerStore store, LeaderCalls calls) implements LeaderAccess {
+public record RemoteLeaderAccess(ManagerStore store, Control control) implements LeaderAccess {
 
     @Override
     public View view() throws InterruptedException {
         // An older leader does not have the call.
         new FeatureLevelCheck(localView()).requireExtensions();
-        return store.awaitIndex(calls.stateIndex())
+        long index = control.leader()
+                .call(leader -> leader.getStateIndex(ListRequest.getDefaultInstance()))
+                .getIndex();
+        return store.awaitIndex(index)
                 .orElseThrow(() -> SkepException.state(
                         ErrorCodes.NO_LEADER,
                         "this manager has not caught up with the leader",
@@ -24,13 +28,15 @@ public record RemoteLeaderAccess(ManagerStore store, LeaderCalls calls) implemen
 
     @Override
     public View localView() {
-        calls.requireManager();
+        control.requireManager();
         return store.localView();
     }
 
     @Override
     public void commit(PluginTransaction transaction) throws InterruptedException {
         // A timeout is not an error, because the transaction is committed.
-        store.awaitIndex(calls.commit(transaction));
+        store.awaitIndex(control.leader()
+                .call(leader -> leader.commitPluginTransaction(transaction))
+                .getIndex());
     }
 }

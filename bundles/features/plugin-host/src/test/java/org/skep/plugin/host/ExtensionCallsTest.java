@@ -20,6 +20,7 @@ import org.skep.api.swarm.RestoreOptOut;
 import org.skep.api.swarm.Setting;
 import org.skep.api.swarm.Settings;
 import org.skep.api.swarm.Swarm;
+import org.skep.control.LeaderStub;
 import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
 import org.skep.control.backup.Backup;
@@ -31,8 +32,10 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.access.UserChange;
+import org.skep.protocol.control.RevisionList;
 import org.skep.protocol.extension.PluginTransaction;
 import org.skep.protocol.extension.PluginWrite;
+import org.skep.protocol.extension.PurgePluginRequest;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.revision.Requester;
 import org.skep.store.testing.ManualLoops;
@@ -61,11 +64,11 @@ class ExtensionCallsTest {
                 .bindProvider(new ExtensionOperations(
                         leader.store(), extensions, new PlacementStrategyRegistry(), leader.drivers()));
         for (Role role : List.of(Role.VIEWER, Role.OPERATOR)) {
-            control.users()
-                    .change(UserChange.newBuilder()
+            control.leader()
+                    .call(stub -> stub.changeUser(UserChange.newBuilder()
                             .setName(user(role).user())
                             .setAdd(SwarmUser.newBuilder().setRole(UserRules.stored(role)))
-                            .build());
+                            .build()));
         }
         extensions.addSettings(this, OWNER, new Settings() {
             @Override
@@ -111,10 +114,10 @@ class ExtensionCallsTest {
         assertRefused(
                 "FORBIDDEN",
                 "cannot change the resource",
-                () -> control.commit(PluginTransaction.newBuilder()
+                () -> control.leader().call(stub -> stub.commitPluginTransaction(PluginTransaction.newBuilder()
                         .setOwner("org.example")
                         .addWrites(PluginWrite.newBuilder().setDelete(OWNER + "/note/a"))
-                        .build()));
+                        .build())));
         assertThat(swarm.localView().get(NOTES, "a")).contains(new Note("mine"));
         assertThat(control.plugins().status("notes").getResources()).isEqualTo(1);
     }
@@ -133,7 +136,12 @@ class ExtensionCallsTest {
                 "FORBIDDEN", "needs the role operator", () -> user(Role.VIEWER).run(setLabel));
         user(Role.OPERATOR).run(setLabel);
 
-        assertThat(control.services().history("web").get(0).getBy())
+        assertThat(control.leader()
+                        .list(
+                                leader -> leader.getServiceHistory(LeaderStub.reference("web")),
+                                RevisionList::getRevisionsList)
+                        .get(0)
+                        .getBy())
                 .isEqualTo(Requester.newBuilder()
                         .setUser("operator")
                         .setPlugin(OWNER)
@@ -155,35 +163,38 @@ class ExtensionCallsTest {
 
     @Test
     void statusOmitsSecretSettings() throws Exception {
-        control.plugins()
-                .changeSettings(settings()
+        control.leader()
+                .call(leader -> leader.setPluginSettings(settings()
                         .putValues("url", "confidential")
                         .putValues("size", "7")
-                        .build());
+                        .build()));
 
         assertThat(swarm.view().setting(URL)).isEqualTo("confidential");
         assertThat(control.plugins().status(OWNER).getSettingsList())
                 .extracting(setting -> setting.getName() + "=" + setting.getValue() + " " + setting.getIsDefault())
                 .containsExactly("size=7 false", "url= false");
 
-        control.plugins().changeSettings(settings().addResets("size").build());
+        control.leader()
+                .call(leader ->
+                        leader.setPluginSettings(settings().addResets("size").build()));
         assertThat(swarm.view().setting(SIZE)).isEqualTo("5");
     }
 
     @Test
     void invalidSettingChangesNothing() throws Exception {
-        assertRefused("INVALID_SETTING", "one of size, url", () -> control.plugins()
-                .changeSettings(
-                        settings().putValues("size", "7").addResets("other").build()));
-        assertThatThrownBy(() -> control.plugins()
-                        .changeSettings(
-                                settings().putValues("url", "confidential text").build()))
+        assertRefused("INVALID_SETTING", "one of size, url", () -> control.leader()
+                .call(leader -> leader.setPluginSettings(
+                        settings().putValues("size", "7").addResets("other").build())));
+        assertThatThrownBy(() -> control.leader()
+                        .call(leader -> leader.setPluginSettings(
+                                settings().putValues("url", "confidential text").build())))
                 .hasMessageContaining("rejected the value of url")
                 .hasMessageNotContaining("confidential");
         assertRefused(
                 "FORBIDDEN", "needs the role admin", () -> user(Role.OPERATOR).run(() -> {
-                    control.plugins()
-                            .changeSettings(settings().putValues("size", "7").build());
+                    control.leader()
+                            .call(leader -> leader.setPluginSettings(
+                                    settings().putValues("size", "7").build()));
                     return null;
                 }));
         assertRefused(
@@ -198,19 +209,28 @@ class ExtensionCallsTest {
         removed.update(tx -> tx.put(NOTES, "a", new Note("old")));
         swarm.update(tx -> tx.put(NOTES, "a", new Note("mine")));
 
-        assertRefused(ErrorCodes.IN_USE, "running on the leader", () -> control.plugins()
-                .purge(OWNER));
+        assertRefused(ErrorCodes.IN_USE, "running on the leader", () -> control.leader()
+                .call(leader -> leader.purgePlugin(
+                        PurgePluginRequest.newBuilder().setPlugin(OWNER).build())));
         assertRefused(
                 "FORBIDDEN", "needs the role admin", () -> user(Role.OPERATOR).run(() -> {
-                    control.plugins().purge("org.skep.note");
+                    control.leader()
+                            .call(leader -> leader.purgePlugin(PurgePluginRequest.newBuilder()
+                                    .setPlugin("org.skep.note")
+                                    .build()));
                     return null;
                 }));
-        control.plugins().purge("org.skep.note");
+        control.leader()
+                .call(leader -> leader.purgePlugin(PurgePluginRequest.newBuilder()
+                        .setPlugin("org.skep.note")
+                        .build()));
 
         assertThat(removed.view().resources(NOTES)).isEmpty();
         assertThat(swarm.view().get(NOTES, "a")).contains(new Note("mine"));
-        assertRefused(ErrorCodes.NOT_FOUND, "no data is stored", () -> control.plugins()
-                .purge("org.skep.note"));
+        assertRefused(ErrorCodes.NOT_FOUND, "no data is stored", () -> control.leader()
+                .call(leader -> leader.purgePlugin(PurgePluginRequest.newBuilder()
+                        .setPlugin("org.skep.note")
+                        .build())));
     }
 
     @Test

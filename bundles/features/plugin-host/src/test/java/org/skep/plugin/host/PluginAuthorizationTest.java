@@ -2,7 +2,6 @@ package org.skep.plugin.host;
 
 import org.junit.jupiter.api.Test;
 import org.skep.control.Control;
-import org.skep.control.LeaderCalls;
 import org.skep.control.client.AuthorizationTestBase;
 import org.skep.control.server.LocalControlFixture;
 import org.skep.control.server.service.PlacementStrategyRegistry;
@@ -25,10 +24,10 @@ class PluginAuthorizationTest extends AuthorizationTestBase {
     private static void startRun(Control control) {
         PluginWrite.StartRun.Builder start = PluginWrite.StartRun.newBuilder()
                 .setServiceId(control.services().get("web").getId());
-        ((LeaderCalls) control)
-                .commit(PluginTransaction.newBuilder()
+        control.leader()
+                .call(leader -> leader.commitPluginTransaction(PluginTransaction.newBuilder()
                         .setOwner("org.example")
                         .addWrites(PluginWrite.newBuilder().setStartRun(start))
-                        .build());
+                        .build()));
     }
 }

@@ -7,16 +7,16 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
+import org.skep.control.LeaderStub;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.shell.commands.progress.WaitLoop;
-import org.skep.volumes.VolumeBackups;
 
 /** Waits for a backup or restore, and prints its steps. */
-record BackupRunWaiter(Control control, VolumeBackups backups, Session session, Volume volume) {
+record BackupRunWaiter(Control control, Session session, Volume volume) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     /** Prints the ID of the snapshot. Ctrl-C cancels the run. */
@@ -79,7 +79,7 @@ record BackupRunWaiter(Control control, VolumeBackups backups, Session session, 
 
     private void cancel() {
         try {
-            backups.cancel(volume.getId());
+            control.leader().call(leader -> leader.cancelVolumeBackup(LeaderStub.reference(volume.getId())));
         } catch (SkepException e) {
             session.err().println("WARNING! The operation was not cancelled: " + e.getMessage());
         }

@@ -11,12 +11,12 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.CreateBackupTargetRequest;
 import org.skep.shell.commands.completion.SecretNames;
-import org.skep.volumes.VolumeBackups;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -64,11 +64,11 @@ public final class BackupTargetCreate implements ShellCommand {
             description = "Extended option of restic, such as s3.region=eu-west-1")
     private List<String> options = new ArrayList<>();
 
-    private final VolumeBackups backups;
+    private final Control control;
 
     @Activate
-    public BackupTargetCreate(@Reference VolumeBackups backups) {
-        this.backups = backups;
+    public BackupTargetCreate(@Reference Control control) {
+        this.control = control;
     }
 
     @Override
@@ -81,11 +81,12 @@ public final class BackupTargetCreate implements ShellCommand {
             }
             target.putOptions(option.substring(0, separator), option.substring(separator + 1));
         }
-        backups.createTarget(CreateBackupTargetRequest.newBuilder()
-                .setTarget(target)
-                .setPasswordSecret(passwordSecret)
-                .setEnvSecret(envSecret)
-                .build());
+        control.leader()
+                .call(leader -> leader.createBackupTarget(CreateBackupTargetRequest.newBuilder()
+                        .setTarget(target)
+                        .setPasswordSecret(passwordSecret)
+                        .setEnvSecret(envSecret)
+                        .build()));
         return Outcome.text(name);
     }
 }

@@ -11,12 +11,12 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.docker.json.VolumeBackupTree;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.shell.commands.FormatOption;
-import org.skep.volumes.VolumeBackups;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -38,16 +38,16 @@ public final class BackupTargetInspect implements ShellCommand {
     @Mixin
     private FormatOption format = new FormatOption();
 
-    private final VolumeBackups backups;
+    private final Control control;
 
     @Activate
-    public BackupTargetInspect(@Reference VolumeBackups backups) {
-        this.backups = backups;
+    public BackupTargetInspect(@Reference Control control) {
+        this.control = control;
     }
 
     @Override
     public Outcome run(Session session) {
-        List<BackupTarget> targets = backups.targets();
+        List<BackupTarget> targets = BackupTargetLs.targets(control);
         return format.print(names, name -> targets.stream()
                 .filter(target -> target.getName().equals(name))
                 .findFirst()

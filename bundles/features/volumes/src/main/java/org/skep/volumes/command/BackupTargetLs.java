@@ -12,11 +12,13 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.value.HumanDurations;
 import org.skep.protocol.volume.BackupTarget;
-import org.skep.volumes.VolumeBackups;
+import org.skep.protocol.volume.BackupTargetList;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -30,11 +32,11 @@ public final class BackupTargetLs implements ShellCommand {
     @Mixin
     private ListOptions options = new ListOptions();
 
-    private final VolumeBackups backups;
+    private final Control control;
 
     @Activate
-    public BackupTargetLs(@Reference VolumeBackups backups) {
-        this.backups = backups;
+    public BackupTargetLs(@Reference Control control) {
+        this.control = control;
     }
 
     @Override
@@ -44,6 +46,13 @@ public final class BackupTargetLs implements ShellCommand {
                 Column.of("NAME", "Name", BackupTarget::getName),
                 Column.of("REPOSITORY", "Repository", BackupTarget::getRepository),
                 Column.of("CREATED", "CreatedAt", target -> HumanDurations.ago(target.getCreatedAt(), now)));
-        return Outcome.table(columns, backups.targets(), options);
+        return Outcome.table(columns, targets(control), options);
+    }
+
+    static List<BackupTarget> targets(Control control) {
+        return control.leader()
+                .list(
+                        leader -> leader.listBackupTargets(ListRequest.getDefaultInstance()),
+                        BackupTargetList::getTargetsList);
     }
 }

@@ -9,10 +9,11 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.volume.RemoveBackupTargetRequest;
 import org.skep.shell.commands.ObjectRemover;
-import org.skep.volumes.VolumeBackups;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,15 +42,19 @@ public final class BackupTargetRm implements ShellCommand {
             description = "Remove the target even if volumes use it")
     private boolean force;
 
-    private final VolumeBackups backups;
+    private final Control control;
 
     @Activate
-    public BackupTargetRm(@Reference VolumeBackups backups) {
-        this.backups = backups;
+    public BackupTargetRm(@Reference Control control) {
+        this.control = control;
     }
 
     @Override
     public Outcome run(Session session) {
-        return new ObjectRemover(force).removeEach(names, name -> backups.removeTarget(name, force));
+        return new ObjectRemover(force).removeEach(names, name -> control.leader()
+                .call(leader -> leader.removeBackupTarget(RemoveBackupTargetRequest.newBuilder()
+                        .setName(name)
+                        .setForce(force)
+                        .build())));
     }
 }

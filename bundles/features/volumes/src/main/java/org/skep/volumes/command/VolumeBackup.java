@@ -1,6 +1,5 @@
 package org.skep.volumes.command;
 
-import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -11,15 +10,16 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
+import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.protocol.volume.VolumeBackupRequest;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.shell.commands.completion.VolumeNames;
-import org.skep.volumes.VolumeBackups;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -61,12 +61,10 @@ public final class VolumeBackup implements ShellCommand {
     private boolean cancel;
 
     private final Control control;
-    private final VolumeBackups backups;
 
     @Activate
-    public VolumeBackup(@Reference Control control, @Reference VolumeBackups backups) {
+    public VolumeBackup(@Reference Control control) {
         this.control = control;
-        this.backups = backups;
     }
 
     @Override
@@ -74,13 +72,16 @@ public final class VolumeBackup implements ShellCommand {
         checkFlags();
         Volume volume = control.volumes().get(reference);
         VolumeBackupPolicy.Builder stored = volume.getSpec().getBackup().toBuilder();
+        VolumeBackupRequest.Builder request = VolumeBackupRequest.newBuilder().setReference(volume.getId());
         if (cancel) {
-            backups.cancel(volume.getId());
+            control.leader().call(leader -> leader.cancelVolumeBackup(LeaderStub.reference(volume.getId())));
         } else if (noSchedule) {
-            backups.setPolicy(volume.getId(), Optional.empty());
+            control.leader().call(leader -> leader.setVolumeBackupPolicy(request.build()));
         } else if (schedule != null) {
             stored.setSchedule(schedule).setTimezone(timezone == null ? stored.getTimezone() : timezone);
-            backups.setPolicy(volume.getId(), Optional.of(options.applyTo(stored)));
+            control.leader()
+                    .call(leader -> leader.setVolumeBackupPolicy(
+                            request.setPolicy(options.applyTo(stored)).build()));
         } else {
             // The stored retention could remove the day's last good snapshot when a user saves damaged data.
             VolumeBackupPolicy requested = options.applyTo(stored.clearKeep());
@@ -92,8 +93,10 @@ public final class VolumeBackup implements ShellCommand {
                         .println(
                                 "WARNING! The snapshots that the stored retention keeps are not deleted. Use \"volume forget\" to delete snapshots.");
             }
-            VolumeBackupRun run = backups.backUp(volume.getId(), policy);
-            return detach ? Outcome.done() : new BackupRunWaiter(control, backups, session, volume).await(run);
+            VolumeBackupRun run = control.leader()
+                    .call(leader ->
+                            leader.backUpVolume(request.setPolicy(policy).build()));
+            return detach ? Outcome.done() : new BackupRunWaiter(control, session, volume).await(run);
         }
         return Outcome.text(Names.of(volume));
     }

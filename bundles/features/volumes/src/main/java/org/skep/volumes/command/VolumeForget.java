@@ -18,12 +18,11 @@ import org.skep.control.access.Permission;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.protocol.volume.SnapshotDeletion;
+import org.skep.protocol.volume.ForgetSnapshotsRequest;
 import org.skep.protocol.volume.SnapshotSelection;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.completion.VolumeNames;
-import org.skep.volumes.VolumeBackups;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,12 +59,10 @@ public final class VolumeForget implements ShellCommand {
     private boolean force;
 
     private final Control control;
-    private final VolumeBackups backups;
 
     @Activate
-    public VolumeForget(@Reference Control control, @Reference VolumeBackups backups) {
+    public VolumeForget(@Reference Control control) {
         this.control = control;
-        this.backups = backups;
     }
 
     @Override
@@ -76,7 +73,7 @@ public final class VolumeForget implements ShellCommand {
         }
         Volume volume = control.volumes().get(reference);
         SnapshotSelection selection = repository.selection(control);
-        List<VolumeSnapshot> chosen = choose(backups.snapshots(volume.getId(), selection));
+        List<VolumeSnapshot> chosen = choose(VolumeSnapshots.list(control, volume.getId(), selection));
         String warning = "This will delete these snapshots of volume " + Names.of(volume) + "."
                 + chosen.stream()
                         .map(snapshot -> "\n  " + VolumeSnapshots.describe(snapshot))
@@ -85,13 +82,11 @@ public final class VolumeForget implements ShellCommand {
             throw SkepException.user("CANCELLED", "volume forget has been cancelled", "");
         }
         List<String> chosenIds = chosen.stream().map(VolumeSnapshot::getId).toList();
-        new BackupRunWaiter(control, backups, session, volume)
-                .await(backups.forget(
-                        volume.getId(),
-                        SnapshotDeletion.newBuilder()
-                                .setRepository(selection)
-                                .addAllSnapshotIds(chosenIds)
-                                .build()));
+        ForgetSnapshotsRequest.Builder request =
+                ForgetSnapshotsRequest.newBuilder().setReference(volume.getId());
+        request.getDeletionBuilder().setRepository(selection).addAllSnapshotIds(chosenIds);
+        new BackupRunWaiter(control, session, volume)
+                .await(control.leader().call(leader -> leader.forgetVolumeSnapshots(request.build())));
         return new Outcome.Text(chosenIds.stream().map(DeletionRules::shortId).toList());
     }
 

@@ -14,6 +14,7 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
+import org.skep.protocol.control.MoveVolumeRequest;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.completion.VolumeNames;
 import picocli.CommandLine.Command;
@@ -56,7 +57,12 @@ public final class VolumeMoveCommand implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        List<Volume> group = control.volumes().move(reference, node);
+        List<Volume> group = control.leader()
+                .call(leader -> leader.moveVolume(MoveVolumeRequest.newBuilder()
+                        .setReference(reference)
+                        .setNode(node)
+                        .build()))
+                .getVolumesList();
         List<String> names = group.stream().map(Names::of).toList();
         if (!detach) {
             new VolumeMoveProgress(control, session).await(group, node);

@@ -21,11 +21,11 @@ import org.skep.protocol.volume.SnapshotSelection;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.protocol.volume.VolumeSnapshotRequest;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.completion.VolumeNames;
 import org.skep.shell.commands.volume.VolumeCopies;
-import org.skep.volumes.VolumeBackups;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -83,12 +83,10 @@ public final class VolumeRestore implements ShellCommand {
     private boolean overwrite;
 
     private final Control control;
-    private final VolumeBackups backups;
 
     @Activate
-    public VolumeRestore(@Reference Control control, @Reference VolumeBackups backups) {
+    public VolumeRestore(@Reference Control control) {
         this.control = control;
-        this.backups = backups;
     }
 
     @Override
@@ -103,8 +101,12 @@ public final class VolumeRestore implements ShellCommand {
         if (!force) {
             confirm(volume, selection, session);
         }
-        VolumeBackupRun run = backups.restore(volume.getId(), selection.build());
-        return detach ? Outcome.done() : new BackupRunWaiter(control, backups, session, volume).await(run);
+        VolumeBackupRun run = control.leader()
+                .call(leader -> leader.restoreVolume(VolumeSnapshotRequest.newBuilder()
+                        .setReference(volume.getId())
+                        .setSelection(selection)
+                        .build()));
+        return detach ? Outcome.done() : new BackupRunWaiter(control, session, volume).await(run);
     }
 
     /** Narrows the selection to the snapshot and the data that the prompt names. */
@@ -112,7 +114,7 @@ public final class VolumeRestore implements ShellCommand {
             throws InterruptedException {
         VolumeSnapshot chosen = DeletionRules.selectSnapshot(
                 volume,
-                backups.snapshots(volume.getId(), selection.build()),
+                VolumeSnapshots.list(control, volume.getId(), selection.build()),
                 snapshot.equals("latest") ? "" : snapshot);
         List<VolumeLocation> replaced = new VolumeCopies(control)
                 .find(List.of(volume), false).stream()

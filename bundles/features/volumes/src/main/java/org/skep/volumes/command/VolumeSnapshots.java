@@ -19,10 +19,12 @@ import org.skep.control.access.Permission;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Times;
 import org.skep.protocol.value.HumanDurations;
+import org.skep.protocol.volume.SnapshotSelection;
 import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.protocol.volume.VolumeSnapshotList;
+import org.skep.protocol.volume.VolumeSnapshotRequest;
 import org.skep.shell.commands.completion.VolumeNames;
 import org.skep.shell.commands.listing.TableText;
-import org.skep.volumes.VolumeBackups;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -44,18 +46,16 @@ public final class VolumeSnapshots implements ShellCommand {
     private ListOptions options = new ListOptions();
 
     private final Control control;
-    private final VolumeBackups backups;
 
     @Activate
-    public VolumeSnapshots(@Reference Control control, @Reference VolumeBackups backups) {
+    public VolumeSnapshots(@Reference Control control) {
         this.control = control;
-        this.backups = backups;
     }
 
     @Override
     public Outcome run(Session session) {
 
-        List<VolumeSnapshot> snapshots = backups.snapshots(reference, repository.selection(control));
+        List<VolumeSnapshot> snapshots = list(control, reference, repository.selection(control));
         Instant now = Instant.now();
         List<Column<VolumeSnapshot>> columns = List.of(
                 Column.of(
@@ -73,5 +73,15 @@ public final class VolumeSnapshots implements ShellCommand {
         return DeletionRules.shortId(snapshot.getId()) + " ("
                 + HumanDurations.ago(snapshot.getTime(), Instant.now()).toLowerCase(Locale.ROOT) + ", series "
                 + DeletionRules.series(snapshot) + ")";
+    }
+
+    /** Returns the snapshots in a repository, oldest first. */
+    static List<VolumeSnapshot> list(Control control, String volume, SnapshotSelection selection) {
+        VolumeSnapshotRequest request = VolumeSnapshotRequest.newBuilder()
+                .setReference(volume)
+                .setSelection(selection)
+                .build();
+        return control.leader()
+                .list(leader -> leader.listVolumeSnapshots(request), VolumeSnapshotList::getSnapshotsList);
     }
 }

@@ -5,22 +5,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.skep.control.testing.FakeLeader;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.BackupTarget;
-import org.skep.protocol.volume.CreateBackupTargetRequest;
-import org.skep.protocol.volume.SnapshotDeletion;
-import org.skep.protocol.volume.SnapshotSelection;
-import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.protocol.volume.BackupTargetList;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.protocol.volume.VolumeSnapshotList;
 import org.skep.shell.commands.testing.FakeControl;
-import org.skep.volumes.VolumeBackups;
 
 /** Records requests. A backup or restore finishes immediately, with the problem that the test has set. */
-public final class FakeVolumeBackups implements VolumeBackups {
+public final class FakeVolumeBackups {
     public static final String SNAPSHOT_ID = "0123456789abcdef";
 
     public final List<BackupTarget> targets = new ArrayList<>();
@@ -32,54 +31,38 @@ public final class FakeVolumeBackups implements VolumeBackups {
 
     FakeVolumeBackups(FakeControl control) {
         this.control = control;
-    }
-
-    @Override
-    public List<BackupTarget> targets() {
-        return List.copyOf(targets);
-    }
-
-    @Override
-    public void createTarget(CreateBackupTargetRequest request) {
-        targets.add(request.getTarget());
-    }
-
-    @Override
-    public void removeTarget(String name, boolean force) {
-        targets.removeIf(target -> target.getName().equals(name));
-    }
-
-    @Override
-    public void setPolicy(String volume, Optional<VolumeBackupPolicy> policy) {
-        change(volume, changed -> {
-            VolumeSpec.Builder spec = changed.getSpecBuilder().clearBackup();
-            policy.ifPresent(present -> spec.setBackup(present));
-        });
-    }
-
-    @Override
-    public VolumeBackupRun backUp(String volume, VolumeBackupPolicy policy) {
-        return finish(volume, VolumeBackupRun.newBuilder().setBackup(policy));
-    }
-
-    @Override
-    public VolumeBackupRun restore(String volume, SnapshotSelection selection) {
-        return finish(volume, VolumeBackupRun.newBuilder().setRestore(selection));
-    }
-
-    @Override
-    public VolumeBackupRun forget(String volume, SnapshotDeletion deletion) {
-        return finish(volume, VolumeBackupRun.newBuilder().setForget(deletion));
-    }
-
-    @Override
-    public void cancel(String volume) {
-        cancelled.add(volume);
-    }
-
-    @Override
-    public List<VolumeSnapshot> snapshots(String volume, SnapshotSelection selection) {
-        return List.of(VolumeSnapshot.newBuilder().setId(SNAPSHOT_ID).build());
+        FakeLeader leader = control.leader;
+        leader.on(
+                ControlGrpc.getListBackupTargetsMethod(),
+                request -> BackupTargetList.newBuilder().addAllTargets(targets).build());
+        leader.onChange(ControlGrpc.getCreateBackupTargetMethod(), request -> targets.add(request.getTarget()));
+        leader.onChange(
+                ControlGrpc.getRemoveBackupTargetMethod(),
+                request -> targets.removeIf(target -> target.getName().equals(request.getName())));
+        leader.onChange(
+                ControlGrpc.getSetVolumeBackupPolicyMethod(),
+                request -> change(request.getReference(), changed -> {
+                    VolumeSpec.Builder spec = changed.getSpecBuilder().clearBackup();
+                    if (request.hasPolicy()) {
+                        spec.setBackup(request.getPolicy());
+                    }
+                }));
+        leader.on(
+                ControlGrpc.getBackUpVolumeMethod(),
+                request -> finish(
+                        request.getReference(), VolumeBackupRun.newBuilder().setBackup(request.getPolicy())));
+        leader.on(
+                ControlGrpc.getRestoreVolumeMethod(),
+                request -> finish(
+                        request.getReference(), VolumeBackupRun.newBuilder().setRestore(request.getSelection())));
+        leader.on(
+                ControlGrpc.getForgetVolumeSnapshotsMethod(),
+                request -> finish(
+                        request.getReference(), VolumeBackupRun.newBuilder().setForget(request.getDeletion())));
+        leader.onChange(ControlGrpc.getCancelVolumeBackupMethod(), request -> cancelled.add(request.getReference()));
+        leader.on(ControlGrpc.getListVolumeSnapshotsMethod(), request -> VolumeSnapshotList.newBuilder()
+                .addSnapshots(VolumeSnapshot.newBuilder().setId(SNAPSHOT_ID))
+                .build());
     }
 
     private VolumeBackupRun finish(String volume, VolumeBackupRun.Builder run) {

@@ -49,37 +49,37 @@ class VolumeBackupCommandsTest {
 
     @Test
     void createsInspectsAndRemovesTarget() {
-        run(new BackupTargetCreate(backups), "offsite --repository /backups --password-secret key -o s3.region=a=b");
+        run(new BackupTargetCreate(control), "offsite --repository /backups --password-secret key -o s3.region=a=b");
 
-        assertThat(run(new BackupTargetLs(backups), "-q")).isEqualTo("offsite");
+        assertThat(run(new BackupTargetLs(control), "-q")).isEqualTo("offsite");
         Outcome.Objects inspected =
-                (Outcome.Objects) CommandRunner.run(new BackupTargetInspect(backups), session, "offsite");
+                (Outcome.Objects) CommandRunner.run(new BackupTargetInspect(control), session, "offsite");
         assertThat(inspected.objects().get(0))
                 .containsEntry("Repository", "/backups")
                 .containsEntry("Options", Map.of("s3.region", "a=b"));
-        run(new BackupTargetRm(backups), "offsite");
+        run(new BackupTargetRm(control), "offsite");
         assertThat(backups.targets).isEmpty();
     }
 
     @Test
     void backupOnDemandUsesStoredSettingsExceptRetention() {
         run(
-                new VolumeBackup(control, backups),
+                new VolumeBackup(control),
                 "data --schedule @daily --target offsite --mode stop --before dump --keep-daily 7");
         assertThat(backups.runs).isEmpty();
         assertThat(control.volumes.get(0).getSpec().getBackup().getKeep().getDaily())
                 .isEqualTo(7);
 
-        assertThat(run(new VolumeBackup(control, backups), "data --mode live")).isEqualTo("01234567");
+        assertThat(run(new VolumeBackup(control), "data --mode live")).isEqualTo("01234567");
 
         VolumeBackupPolicy policy = backups.runs.get(0).getBackup();
         assertThat(policy.getTarget()).isEqualTo("offsite");
         assertThat(policy.getMode()).isEqualTo(VolumeBackupPolicy.Mode.LIVE);
         assertThat(policy.getBeforeList()).containsExactly("sh", "-c", "dump");
         assertThat(policy.hasKeep()).isFalse();
-        assertThat(run(new VolumeSnapshots(control, backups), "data -q")).isEqualTo("01234567");
+        assertThat(run(new VolumeSnapshots(control), "data -q")).isEqualTo("01234567");
 
-        run(new VolumeBackup(control, backups), "data --no-schedule");
+        run(new VolumeBackup(control), "data --no-schedule");
         assertThat(control.volumes.get(0).getSpec().hasBackup()).isFalse();
     }
 
@@ -90,7 +90,7 @@ class VolumeBackupCommandsTest {
                 .setMessage("node alpha: cannot run restic")
                 .build());
 
-        assertThatThrownBy(() -> run(new VolumeBackup(control, backups), "data"))
+        assertThatThrownBy(() -> run(new VolumeBackup(control), "data"))
                 .hasMessage("cannot back up volume data: node alpha: cannot run restic");
         assertThat(LastBackupText.of(control.volumes.get(0), Instant.EPOCH)).isEqualTo("Failed");
     }
@@ -103,20 +103,20 @@ class VolumeBackupCommandsTest {
         "data --schedule-timezone UTC, --schedule-timezone requires --schedule"
     })
     void refusesInvalidFlags(String line, String message) {
-        assertThatThrownBy(() -> run(new VolumeBackup(control, backups), line)).hasMessage(message);
+        assertThatThrownBy(() -> run(new VolumeBackup(control), line)).hasMessage(message);
         assertThat(backups.runs).isEmpty();
         assertThat(backups.cancelled).isEmpty();
     }
 
     @Test
     void restoreRequiresConfirmationAndKnownNode() {
-        assertThatThrownBy(() -> CommandRunner.run(new VolumeRestore(control, backups), session.typing("n"), "data"))
+        assertThatThrownBy(() -> CommandRunner.run(new VolumeRestore(control), session.typing("n"), "data"))
                 .hasMessage("volume restore has been cancelled");
-        assertThatThrownBy(() -> run(new VolumeRestore(control, backups), "data -f --to nowhere"))
+        assertThatThrownBy(() -> run(new VolumeRestore(control), "data -f --to nowhere"))
                 .hasMessage("no such node: nowhere");
         assertThat(backups.runs).isEmpty();
 
-        run(new VolumeRestore(control, backups), "data -f --snapshot 0123 --from other");
+        run(new VolumeRestore(control), "data -f --snapshot 0123 --from other");
 
         assertThat(backups.runs.get(0).getRestore())
                 .isEqualTo(SnapshotSelection.newBuilder()
@@ -144,8 +144,8 @@ class VolumeBackupCommandsTest {
                                         .setSizeBytes(2000)
                                         .build())));
 
-        run(new VolumeRestore(control, backups), "data -f --to beta");
-        CommandRunner.run(new VolumeRestore(control, backups), session.typing("y"), "data", "--to", "beta");
+        run(new VolumeRestore(control), "data -f --to beta");
+        CommandRunner.run(new VolumeRestore(control), session.typing("y"), "data", "--to", "beta");
 
         assertThat(session.stderr())
                 .contains("with snapshot 01234567", "data on beta: 2kB, unknown age, not the current data");
@@ -156,18 +156,16 @@ class VolumeBackupCommandsTest {
 
     @Test
     void forgetDeletesTheSnapshotsThatItLists() {
-        assertThatThrownBy(() -> run(new VolumeForget(control, backups), "data -f"))
+        assertThatThrownBy(() -> run(new VolumeForget(control), "data -f"))
                 .hasMessage("specify either snapshots or --series");
-        assertThatThrownBy(() -> run(new VolumeForget(control, backups), "data -f 9999"))
+        assertThatThrownBy(() -> run(new VolumeForget(control), "data -f 9999"))
                 .hasMessage("the repository has no snapshot 9999");
-        assertThatThrownBy(() ->
-                        CommandRunner.run(new VolumeForget(control, backups), session.typing("n"), "data", "0123"))
+        assertThatThrownBy(() -> CommandRunner.run(new VolumeForget(control), session.typing("n"), "data", "0123"))
                 .hasMessage("volume forget has been cancelled");
         assertThat(session.stderr()).contains("01234567 (", "series none)");
         assertThat(backups.runs).isEmpty();
 
-        assertThat(run(new VolumeForget(control, backups), "data -f --series none"))
-                .isEqualTo("01234567");
+        assertThat(run(new VolumeForget(control), "data -f --series none")).isEqualTo("01234567");
         assertThat(backups.runs.get(0).getForget().getSnapshotIdsList()).containsExactly(FakeVolumeBackups.SNAPSHOT_ID);
     }
 }

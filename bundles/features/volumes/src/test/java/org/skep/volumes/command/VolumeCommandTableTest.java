@@ -1,8 +1,6 @@
 package org.skep.volumes.command;
 
 import org.skep.shell.commands.testing.CommandTable;
-import org.skep.shell.commands.testing.FakeControl;
-import org.skep.volumes.VolumeBackups;
 
 class VolumeCommandTableTest extends CommandTable {
 
@@ -20,10 +18,5 @@ class VolumeCommandTableTest extends CommandTable {
 
     VolumeCommandTableTest() {
         super(TABLE);
-    }
-
-    @Override
-    protected Object fakeDependency(Class<?> type) {
-        return type == VolumeBackups.class ? new FakeVolumeBackups(new FakeControl()) : super.fakeDependency(type);
     }
 }

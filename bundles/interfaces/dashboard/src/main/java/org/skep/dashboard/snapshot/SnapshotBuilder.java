@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
-import org.skep.control.Clusters.ManagersStatus;
 import org.skep.control.Control;
 import org.skep.control.LocalTasks;
 import org.skep.control.Swarm;
@@ -20,6 +19,8 @@ import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.Volume;
+import org.skep.protocol.control.CapacityUsage;
+import org.skep.protocol.control.Managers;
 
 /** Builds cluster snapshots from the Control API. */
 public final class SnapshotBuilder {
@@ -75,22 +76,23 @@ public final class SnapshotBuilder {
         state.put("warning", status.warning());
         state.put("problem", "");
         try {
-            ManagersStatus managers = control.clusters().managers();
-            state.put("leader", managers.leader());
-            state.put("quorumLost", managers.lostQuorum());
+            Managers managers = control.clusters().managers();
+            state.put("leader", managers.getLeader());
+            state.put("quorumLost", managers.getLostQuorum());
             // The number of managers that can fail without a loss of quorum.
-            state.put("mayFail", managers.mayFail());
-            managers.capacity()
-                    .ifPresent(usage -> state.put(
-                            "capacity", Map.of("used", usage.getUsedBytes(), "limit", usage.getLimitBytes())));
+            state.put("mayFail", managers.getMayFail());
+            if (managers.hasCapacity()) {
+                CapacityUsage usage = managers.getCapacity();
+                state.put("capacity", Map.of("used", usage.getUsedBytes(), "limit", usage.getLimitBytes()));
+            }
             state.put(
                     "managers",
-                    managers.managers().stream()
+                    managers.getManagersList().stream()
                             .map(manager -> Map.of(
-                                    "id", manager.nodeId(),
-                                    "name", manager.hostname(),
-                                    "voter", manager.voter(),
-                                    "reachable", manager.reachable()))
+                                    "id", manager.getNodeId(),
+                                    "name", manager.getHostname(),
+                                    "voter", manager.getVoter(),
+                                    "reachable", manager.getReachable()))
                             .toList());
         } catch (SkepException e) {
             state.put("problem", e.line());

@@ -22,13 +22,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.node.NodeConfig;
-import org.skep.control.Clusters;
 import org.skep.control.Control;
 import org.skep.control.LocalTasks;
-import org.skep.control.Nodes;
-import org.skep.control.Services;
 import org.skep.control.Swarm;
-import org.skep.control.Tasks;
+import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.StubControl;
 import org.skep.docker.api.http.EngineAccess;
 import org.skep.docker.api.http.EngineResponse;
 import org.skep.docker.api.testing.PartialStub;
@@ -39,7 +37,10 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.Invitation;
 import org.skep.protocol.control.TaskCounts;
+import org.skep.protocol.control.TaskList;
 import org.skep.shell.budget.ResponseBudget;
 
 class DockerApiTest {
@@ -74,53 +75,34 @@ class DockerApiTest {
     }
 
     private Control control() {
-        Services known = PartialStub.of(
-                Services.class,
-                Map.of(
-                        "list", args -> services,
-                        "get",
-                                args -> services.stream()
-                                        .filter(service -> service.getId().equals(args[0])
-                                                || service.getSpec()
-                                                        .getAnnotations()
-                                                        .getName()
-                                                        .equals(args[0]))
-                                        .findFirst()
-                                        .orElseThrow(() ->
-                                                SkepException.state("NOT_FOUND", "no such service: " + args[0], "")),
-                        "remove",
-                                args -> services.removeIf(
-                                        service -> service.getId().equals(args[0])),
-                        "update",
-                                args -> {
-                                    throw SkepException.state(
-                                            "OUT_OF_SEQUENCE", "service web: update out of sequence", "again");
-                                }));
-        Nodes nodes = PartialStub.of(Nodes.class, Map.of("list", args -> List.of()));
         List<Task> tasks = List.of(task("web1", 9, TaskState.RUNNING), task("web1", 8, TaskState.SHUTDOWN));
-        Tasks all = PartialStub.of(
-                Tasks.class,
-                Map.of(
-                        "list",
-                        args -> tasks,
-                        "ofService",
-                        args -> tasks,
-                        "counts",
-                        args -> Map.of(
-                                "web1", TaskCounts.newBuilder().setRunning(1).build())));
-        Clusters cluster = PartialStub.of(
-                Clusters.class,
-                Map.of(
-                        "get", args -> Cluster.getDefaultInstance(),
-                        "joinToken", args -> new Clusters.Invitation(TOKEN, List.of())));
-        return PartialStub.of(
-                Control.class,
-                Map.of(
-                        "services", args -> known,
-                        "tasks", args -> all,
-                        "localTasks", args -> PartialStub.of(LocalTasks.class, Map.of("all", none -> tasks)),
-                        "nodes", args -> nodes,
-                        "clusters", args -> cluster));
+        FakeLeader leader =
+                new FakeLeader().services(() -> services).nodes(List::of).tasks(() -> tasks);
+        leader.on(
+                ControlGrpc.getListTasksMethod(),
+                request -> request.getCountsOnly()
+                        ? TaskList.newBuilder()
+                                .addCounts(TaskCounts.newBuilder()
+                                        .setServiceId("web1")
+                                        .setRunning(1))
+                                .build()
+                        : TaskList.newBuilder().addAllTasks(tasks).build());
+        leader.onChange(
+                ControlGrpc.getRemoveServiceMethod(),
+                request -> services.removeIf(service -> service.getId().equals(request.getReference())));
+        leader.on(ControlGrpc.getUpdateServiceMethod(), request -> {
+            throw SkepException.state("OUT_OF_SEQUENCE", "service web: update out of sequence", "again");
+        });
+        leader.on(ControlGrpc.getGetClusterMethod(), request -> Cluster.getDefaultInstance());
+        leader.on(
+                ControlGrpc.getGetJoinTokenMethod(),
+                request -> Invitation.newBuilder().setToken(TOKEN).build());
+        return new StubControl(leader) {
+            @Override
+            public LocalTasks localTasks() {
+                return PartialStub.of(LocalTasks.class, Map.of("all", none -> tasks));
+            }
+        };
     }
 
     private static Swarm swarm() {

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Backups;
+import org.skep.control.Clusters;
 import org.skep.control.LeaderStub;
 import org.skep.control.backup.Backup;
 import org.skep.protocol.control.ListRequest;
@@ -74,7 +75,7 @@ record BackupsClient(LeaderStub api, Supplier<String> localNodeId) implements Ba
 
     /** Fails unless this node is the leader. A call to the local leader has no message size limit. */
     private void requireLocalLeader(int size) {
-        String leader = new ClustersClient(api).managers().leader();
+        String leader = new Clusters(api).managers().getLeader();
         if (!leader.equals(localNodeId.get())) {
             throw SkepException.state(
                     "TOO_LARGE",

@@ -8,28 +8,21 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.control.Backups;
-import org.skep.control.Clusters;
 import org.skep.control.Contents;
 import org.skep.control.Control;
 import org.skep.control.Events;
 import org.skep.control.HostAccessGuard;
 import org.skep.control.Images;
-import org.skep.control.LeaderCalls;
 import org.skep.control.LeaderStub;
 import org.skep.control.LocalTasks;
 import org.skep.control.Logs;
-import org.skep.control.Networks;
 import org.skep.control.Nodes;
 import org.skep.control.Plugins;
 import org.skep.control.Registries;
 import org.skep.control.ServiceChanges;
-import org.skep.control.Services;
-import org.skep.control.Stacks;
-import org.skep.control.SwarmUsers;
 import org.skep.control.TaskAccess;
 import org.skep.control.Tasks;
 import org.skep.control.Upgrades;
-import org.skep.control.Volumes;
 import org.skep.control.access.Principal;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.control.server.endpoint.LocalControl;
@@ -40,7 +33,6 @@ import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.ListRequest;
-import org.skep.protocol.extension.PluginTransaction;
 import org.skep.rpc.LeaderChannels;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * and image queries are served from this manager's own copy of the state.
  */
 @Component
-public final class ControlClient implements Control, LeaderCalls {
+public final class ControlClient implements Control {
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlClient.class);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
@@ -80,16 +72,6 @@ public final class ControlClient implements Control, LeaderCalls {
         localChannel.close();
     }
 
-    @Override
-    public Services services() {
-        return new ServicesClient(leader());
-    }
-
-    @Override
-    public Stacks stacks() {
-        return new StacksClient(leader());
-    }
-
     /**
      * Gets the initial state from the leader, then watches the local store, so a leader change does not end the watch.
      */
@@ -100,7 +82,7 @@ public final class ControlClient implements Control, LeaderCalls {
 
     @Override
     public Tasks tasks() {
-        return new TasksClient(
+        return new Tasks(
                 new LeaderStub(leader().stub().withInterceptors(new StoredTaskInterceptor(local::preferStored))));
     }
 
@@ -111,17 +93,7 @@ public final class ControlClient implements Control, LeaderCalls {
 
     @Override
     public Nodes nodes() {
-        return new NodesClient(leader(), node::id);
-    }
-
-    @Override
-    public Networks networks() {
-        return new NetworksClient(leader());
-    }
-
-    @Override
-    public Volumes volumes() {
-        return new VolumesClient(leader());
+        return new Nodes(leader(), node::id);
     }
 
     @Override
@@ -152,7 +124,8 @@ public final class ControlClient implements Control, LeaderCalls {
     /** A failure is not an error, because the change is committed. */
     private void catchUp() {
         try {
-            local.awaitIndex(stateIndex());
+            local.awaitIndex(leader().call(stub -> stub.getStateIndex(ListRequest.getDefaultInstance()))
+                    .getIndex());
         } catch (SkepException e) {
             LOG.debug("cannot read the leader's index: {}", e.getMessage());
         } catch (InterruptedException e) {
@@ -179,11 +152,6 @@ public final class ControlClient implements Control, LeaderCalls {
     }
 
     @Override
-    public Clusters clusters() {
-        return new ClustersClient(leader());
-    }
-
-    @Override
     public Backups backups() {
         return new BackupsClient(leader(), node::id);
     }
@@ -201,12 +169,6 @@ public final class ControlClient implements Control, LeaderCalls {
     }
 
     @Override
-    public SwarmUsers users() {
-        LeaderStub api = leader();
-        return change -> api.call(stub -> stub.changeUser(change));
-    }
-
-    @Override
     public HostAccessGuard hostAccess() {
         return local.hostAccess(node::restrictsOperators);
     }
@@ -214,17 +176,6 @@ public final class ControlClient implements Control, LeaderCalls {
     @Override
     public void requireManager() {
         local();
-    }
-
-    @Override
-    public long stateIndex() {
-        return leader().call(stub -> stub.getStateIndex(ListRequest.getDefaultInstance()))
-                .getIndex();
-    }
-
-    @Override
-    public long commit(PluginTransaction transaction) {
-        return leader().call(stub -> stub.commitPluginTransaction(transaction)).getIndex();
     }
 
     @Override

@@ -10,8 +10,6 @@ import org.skep.control.Plugins;
 import org.skep.control.server.cluster.PluginValidator;
 import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.extension.ExtensionStatus;
-import org.skep.protocol.extension.PurgePluginRequest;
-import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.plugin.SwarmPlugin;
 
@@ -57,28 +55,11 @@ record PluginsClient(LeaderStub api, Function<byte[], FileReference> replicateJa
     }
 
     @Override
-    public void remove(String reference) {
-        api.call(leader -> leader.removePlugin(reference(reference)));
-    }
-
-    @Override
     public ExtensionStatus status(String reference) {
         return olderLeader.getAsBoolean()
                 ? ExtensionStatus.newBuilder()
                         .setOwner(get(reference).getBundle())
                         .build()
                 : api.call(leader -> leader.getExtensionStatus(reference(reference)));
-    }
-
-    @Override
-    public void changeSettings(SetPluginSettingsRequest request) {
-        api.call(leader -> leader.setPluginSettings(request));
-    }
-
-    @Override
-    public void purge(String bundle) {
-        PurgePluginRequest request =
-                PurgePluginRequest.newBuilder().setPlugin(bundle).build();
-        api.call(leader -> leader.purgePlugin(request));
     }
 }

@@ -5,7 +5,6 @@ import java.util.function.Supplier;
 import org.skep.control.LeaderStub;
 import org.skep.control.Upgrades;
 import org.skep.control.server.cluster.UpgradeOperations;
-import org.skep.protocol.control.GetClusterRequest;
 import org.skep.protocol.upgrade.Release;
 import org.skep.protocol.upgrade.Upgrade;
 
@@ -15,12 +14,6 @@ import org.skep.protocol.upgrade.Upgrade;
  * @param local stores and replicates release archives on this manager
  */
 record UpgradesClient(LeaderStub api, Supplier<UpgradeOperations> local) implements Upgrades {
-
-    @Override
-    public Upgrade get() {
-        return api.call(leader -> leader.getCluster(GetClusterRequest.getDefaultInstance()))
-                .getUpgrade();
-    }
 
     /** Stores an uploaded release archive on this manager. */
     @Override
@@ -32,11 +25,5 @@ record UpgradesClient(LeaderStub api, Supplier<UpgradeOperations> local) impleme
     public Upgrade begin(Release release) {
         local.get().replicate(release);
         return api.call(leader -> leader.beginUpgrade(release));
-    }
-
-    @Override
-    public Upgrade rollBack() {
-        // An empty release requests a rollback.
-        return api.call(leader -> leader.beginUpgrade(Release.getDefaultInstance()));
     }
 }

@@ -24,6 +24,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.control.Control;
+import org.skep.control.LeaderStub;
 import org.skep.control.Stacks;
 import org.skep.control.TaskAccess;
 import org.skep.control.access.UserRules;
@@ -48,6 +49,7 @@ import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserChangeResult;
 import org.skep.protocol.access.UserRole;
+import org.skep.protocol.control.StackChangeList;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
@@ -67,7 +69,10 @@ class AuthorizationTest extends AuthorizationTestBase {
                 row("list services", Role.VIEWER, control -> control.services().list()),
                 row("create a service", Role.OPERATOR, control -> control.services()
                         .create(spec(task -> {}), BY)),
-                row("remove a stack", Role.OPERATOR, control -> control.stacks().remove("none")),
+                row("remove a stack", Role.OPERATOR, control -> control.leader()
+                        .list(
+                                leader -> leader.removeStack(LeaderStub.reference("none")),
+                                StackChangeList::getChangesList)),
                 row("create a secret", Role.OPERATOR, control -> control.secrets()
                         .create(SecretSpec.newBuilder()
                                 .setAnnotations(named("key"))
@@ -82,11 +87,11 @@ class AuthorizationTest extends AuthorizationTestBase {
                 row("read the unlock key", Role.ADMIN, control -> control.clusters()
                         .unlockKey(false)),
                 row("back up", Role.ADMIN, control -> control.backups().take("b", "1")),
-                row("remove a user", Role.ADMIN, control -> control.users()
-                        .change(UserChange.newBuilder()
+                row("remove a user", Role.ADMIN, control -> control.leader()
+                        .call(leader -> leader.changeUser(UserChange.newBuilder()
                                 .setName("none")
                                 .setRemove(true)
-                                .build())));
+                                .build()))));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -99,18 +104,18 @@ class AuthorizationTest extends AuthorizationTestBase {
     void leaderUsesStoredRoleInsteadOfStaleCopy() throws InterruptedException {
         Call create = control -> control.services().create(spec(task -> {}), BY);
 
-        control.users()
-                .change(UserChange.newBuilder()
+        control.leader()
+                .call(leader -> leader.changeUser(UserChange.newBuilder()
                         .setName("operator")
                         .setSetRole(UserRole.USER_ROLE_VIEWER)
-                        .build());
+                        .build()));
         assertThat(outcome(Role.OPERATOR, create)).isEqualTo("FORBIDDEN");
 
-        control.users()
-                .change(UserChange.newBuilder()
+        control.leader()
+                .call(leader -> leader.changeUser(UserChange.newBuilder()
                         .setName("operator")
                         .setRemove(true)
-                        .build());
+                        .build()));
         assertThat(outcome(Role.OPERATOR, create)).isEqualTo("USER_REMOVED");
         assertThat(outcome(Role.OPERATOR, control -> control.services().list())).isEqualTo("USER_REMOVED");
     }
@@ -284,19 +289,21 @@ class AuthorizationTest extends AuthorizationTestBase {
                         .create(other(mount(Mount.Type.VOLUME, "co{{\"de\"}}")), BY)),
                 action("mount a slot's volume", control -> control.services()
                         .create(other(mount(Mount.Type.VOLUME, "web-2")), BY)),
-                action("create a slot's volume", control -> control.volumes()
-                        .create(VolumeSpec.newBuilder()
+                action("create a slot's volume", control -> control.leader()
+                        .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
                                 .setAnnotations(named("web-2"))
-                                .build())),
-                action("change the policy by creating again", control -> control.volumes()
-                        .create(VolumeSpec.newBuilder()
+                                .build()))),
+                action("change the policy by creating again", control -> control.leader()
+                        .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
                                 .setAnnotations(named("code"))
                                 .setRelocate(RelocatePolicy.EMPTY)
-                                .build())),
-                action("use a node", control -> control.volumes()
-                        .update(updateOfCode().setUseNode("none").build())),
-                action("start empty", control -> control.volumes()
-                        .update(updateOfCode().setStartEmpty(true).build())),
+                                .build()))),
+                action("use a node", control -> control.leader()
+                        .call(leader -> leader.updateVolume(
+                                updateOfCode().setUseNode("none").build()))),
+                action("start empty", control -> control.leader()
+                        .call(leader -> leader.updateVolume(
+                                updateOfCode().setStartEmpty(true).build()))),
                 action("create in the engine", control -> control.hostAccess()
                         .createVolume("code", Driver.getDefaultInstance())),
                 action(
@@ -322,8 +329,9 @@ class AuthorizationTest extends AuthorizationTestBase {
     @CsvSource({"code", "web-2"})
     void volumeOfPrivilegedServiceIsInUseForRestrictedOperator(String volume) throws InterruptedException {
         givenPrivilegedServiceWithVolumes();
-        control.volumes()
-                .create(VolumeSpec.newBuilder().setAnnotations(named("web-2")).build());
+        control.leader()
+                .call(leader -> leader.createVolume(
+                        VolumeSpec.newBuilder().setAnnotations(named("web-2")).build()));
         restrict(true);
 
         assertThat(outcome(Role.OPERATOR, control -> control.volumes().remove(volume)))
@@ -337,16 +345,17 @@ class AuthorizationTest extends AuthorizationTestBase {
 
         assertThat(outcome(Role.OPERATOR, control -> {
                     control.services().create(other(mount(Mount.Type.VOLUME, "data")), BY);
-                    control.volumes()
-                            .update(UpdateVolumeRequest.newBuilder()
+                    control.leader()
+                            .call(leader -> leader.updateVolume(UpdateVolumeRequest.newBuilder()
                                     .setReference("data")
                                     .setStartEmpty(true)
-                                    .build());
+                                    .build()));
                     control.volumes().get("code");
                 }))
                 .isEmpty();
-        assertThat(outcome(Role.ADMIN, control -> control.volumes()
-                        .update(updateOfCode().setStartEmpty(true).build())))
+        assertThat(outcome(Role.ADMIN, control -> control.leader()
+                        .call(leader -> leader.updateVolume(
+                                updateOfCode().setStartEmpty(true).build()))))
                 .isEmpty();
     }
 
@@ -426,11 +435,11 @@ class AuthorizationTest extends AuthorizationTestBase {
     @Test
     void restrictedOperatorCannotCreateHostVolumeOrNetwork() throws InterruptedException {
         for (Call call : List.<Call>of(
-                control -> control.volumes()
-                        .create(VolumeSpec.newBuilder()
+                control -> control.leader()
+                        .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
                                 .setAnnotations(named("root"))
                                 .setDriver(BIND)
-                                .build()),
+                                .build())),
                 control -> control.hostAccess().createVolume("root", BIND),
                 control -> control.hostAccess()
                         .createVolume(
@@ -456,11 +465,11 @@ class AuthorizationTest extends AuthorizationTestBase {
             node.getStatusBuilder().setState(NodeStatus.State.DOWN);
         });
 
-        CompletableFuture<UserChangeResult> result = CompletableFuture.supplyAsync(() -> control.users()
-                .change(UserChange.newBuilder()
+        CompletableFuture<UserChangeResult> result = CompletableFuture.supplyAsync(() -> control.leader()
+                .call(leader -> leader.changeUser(UserChange.newBuilder()
                         .setName("viewer")
                         .setRemove(true)
-                        .build()));
+                        .build())));
         FakeNodes.ReceivedRequest asked = nodes.next();
         asked.answers()
                 .take(FromNode.newBuilder()
@@ -478,11 +487,11 @@ class AuthorizationTest extends AuthorizationTestBase {
 
     @Test
     void usersAreInBackupsButNotInTheClusterThatViewersSee() {
-        control.users()
-                .change(UserChange.newBuilder()
+        control.leader()
+                .call(leader -> leader.changeUser(UserChange.newBuilder()
                         .setName("viewer")
                         .setIssueCertificate(true)
-                        .build());
+                        .build()));
 
         SwarmAccess backedUp = control.backups().take("b", "1").cluster().getAccess();
         assertThat(backedUp.getCaKey()).isNotEmpty();
@@ -498,11 +507,11 @@ class AuthorizationTest extends AuthorizationTestBase {
     void olderManagersKeepUsersLocal() {
         changeCluster(cluster -> cluster.setFeatureLevel(1));
 
-        assertThatThrownBy(() -> control.users()
-                        .change(UserChange.newBuilder()
+        assertThatThrownBy(() -> control.leader()
+                        .call(leader -> leader.changeUser(UserChange.newBuilder()
                                 .setName("anna")
                                 .setAdd(SwarmUser.getDefaultInstance())
-                                .build()))
+                                .build())))
                 .isInstanceOfSatisfying(
                         SkepException.class, e -> assertThat(e.code()).isEqualTo("OLDER_MANAGERS"));
     }

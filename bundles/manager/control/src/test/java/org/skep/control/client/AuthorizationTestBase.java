@@ -53,11 +53,11 @@ public abstract class AuthorizationTestBase {
         managers.electLeader("a");
         managers.get("a").local.broker(nodes);
         for (Role role : Role.values()) {
-            control.users()
-                    .change(UserChange.newBuilder()
+            control.leader()
+                    .call(leader -> leader.changeUser(UserChange.newBuilder()
                             .setName(name(role))
                             .setAdd(SwarmUser.newBuilder().setRole(UserRules.stored(role)))
-                            .build());
+                            .build()));
         }
         managers.store().write(tx -> {
             for (String driver : List.of("host", "macvlan")) {
@@ -69,11 +69,11 @@ public abstract class AuthorizationTestBase {
                         .build());
             }
         });
-        control.volumes()
-                .create(VolumeSpec.newBuilder()
+        control.leader()
+                .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
                         .setAnnotations(named("etc"))
                         .setDriver(BIND)
-                        .build());
+                        .build()));
     }
 
     @AfterEach

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.node.ManagerStart;
-import org.skep.control.Clusters;
 import org.skep.control.Logs;
 import org.skep.control.ServiceChanges;
 import org.skep.protocol.Annotations;
@@ -38,6 +37,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
+import org.skep.protocol.control.Managers;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.rpc.RemoteErrors;
 
@@ -326,9 +326,7 @@ class ControlClientTest {
                 ScriptedInterceptor.refusing(SkepException.state("OUTCOME_UNKNOWN", "this manager lost the lead", ""));
         a.serve(unsure);
 
-        assertRefused("OUTCOME_UNKNOWN", "check with \"volume ls\"", () -> b.control
-                .volumes()
-                .remove("v"));
+        assertRefused("OUTCOME_UNKNOWN", "check with \"volume ls\"", () -> { b.control.volumes().remove("v"); return null; });
         assertThat(unsure.asked).hasSize(1);
     }
 
@@ -422,17 +420,17 @@ class ControlClientTest {
 
     @Test
     void reportsManagersWithoutLeader() throws Exception {
-        assertThat(b.control.clusters().managers().answeredBy()).isEqualTo("a");
-        assertThat(b.control.clusters().managers().mayFail()).isEqualTo(1);
+        assertThat(b.control.clusters().managers().getAnsweredBy()).isEqualTo("a");
+        assertThat(b.control.clusters().managers().getMayFail()).isEqualTo(1);
         a.die();
-        assertThat(b.control.clusters().managers().answeredBy()).isEqualTo("b");
+        assertThat(b.control.clusters().managers().getAnsweredBy()).isEqualTo("b");
         managers.setKnownLeader("b", Optional.empty());
 
-        Clusters.ManagersStatus status = b.control.clusters().managers();
+        Managers status = b.control.clusters().managers();
 
-        assertThat(status.answeredBy()).isEqualTo("b");
-        assertThat(status.leader()).isEmpty();
-        assertThat(status.managers()).hasSize(3);
+        assertThat(status.getAnsweredBy()).isEqualTo("b");
+        assertThat(status.getLeader()).isEmpty();
+        assertThat(status.getManagersList()).hasSize(3);
     }
 
     @Test

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
+import org.skep.control.LeaderStub;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Network;
@@ -19,6 +20,7 @@ import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
+import org.skep.protocol.control.NetworkPathList;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.NetworkPath;
 import org.skep.protocol.reach.PathAnswer;
@@ -79,14 +81,21 @@ class NetworkConnectivityCheckTest {
 
     @Test
     void rejectsLocalNetwork() {
-        assertThatThrownBy(() -> managers.get("b").control.networks().check("local"))
+        assertThatThrownBy(() -> managers.get("b")
+                        .control
+                        .leader()
+                        .list(
+                                leader -> leader.checkNetwork(LeaderStub.reference("local")),
+                                NetworkPathList::getPathsList))
                 .isInstanceOf(SkepException.class)
                 .hasMessage("network local is local to each host, so there are no paths to check");
     }
 
     private CompletableFuture<List<NetworkPath>> check() {
-        return CompletableFuture.supplyAsync(
-                () -> managers.get("b").control.networks().check("front"));
+        return CompletableFuture.supplyAsync(() -> managers.get("b")
+                .control
+                .leader()
+                .list(leader -> leader.checkNetwork(LeaderStub.reference("front")), NetworkPathList::getPathsList));
     }
 
     private Map<String, FakeNodes.ReceivedRequest> asked() throws InterruptedException {

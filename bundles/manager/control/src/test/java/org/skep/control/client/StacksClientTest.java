@@ -14,9 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
+import org.skep.control.LeaderStub;
 import org.skep.control.Logs;
 import org.skep.control.Stacks;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.control.StackChangeList;
 import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
@@ -61,7 +63,11 @@ class StacksClientTest {
         assertThat(actions(stacks.rehearseRollback("shop", OptionalLong.of(1)))).containsExactly(Action.UPDATE);
         assertThat(actions(stacks.rollback("shop", OptionalLong.empty(), ANN))).containsExactly(Action.UPDATE);
         assertThat(stacks.history("shop")).extracting(StackRevision::getNumber).containsExactly(3L, 2L, 1L);
-        assertThat(actions(stacks.remove("shop"))).containsExactly(Action.REMOVE);
+        assertThat(actions(stacks.api()
+                        .list(
+                                leader -> leader.removeStack(LeaderStub.reference("shop")),
+                                StackChangeList::getChangesList)))
+                .containsExactly(Action.REMOVE);
         assertThatThrownBy(() -> stacks.history("shop"))
                 .isInstanceOf(SkepException.class)
                 .hasMessage("no such stack: shop");

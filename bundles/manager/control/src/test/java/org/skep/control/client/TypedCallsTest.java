@@ -35,8 +35,12 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.control.Clusters;
 import org.skep.control.LeaderStub;
+import org.skep.control.Networks;
+import org.skep.control.Nodes;
 import org.skep.control.Plugins;
 import org.skep.control.Services;
+import org.skep.control.Tasks;
+import org.skep.control.Volumes;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.Node;
@@ -46,16 +50,8 @@ import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.ControlGrpc;
-import org.skep.protocol.control.Explanation;
-import org.skep.protocol.control.ExplanationList;
 import org.skep.protocol.control.Invitation;
-import org.skep.protocol.control.Manager;
-import org.skep.protocol.control.Managers;
-import org.skep.protocol.control.Move;
-import org.skep.protocol.control.MoveList;
-import org.skep.protocol.control.Rotation;
 import org.skep.protocol.file.FileReference;
-import org.skep.protocol.placement.Rebalancer;
 import org.skep.protocol.plugin.PluginList;
 import org.skep.protocol.plugin.SwarmPlugin;
 
@@ -123,40 +119,36 @@ class TypedCallsTest {
                 .setTask(org.skep.protocol.TaskSpec.newBuilder().setForceUpdate(3))
                 .build();
         return Stream.of(
-                call("ListServices", a -> new ServicesClient(a).list()),
-                call("GetService reference: \"x\"", a -> new ServicesClient(a).get("x")),
-                call("CreateService spec { task { force_update: 3 } } " + by, a -> new ServicesClient(a)
-                        .create(spec, ANN)),
+                call("ListServices", a -> new Services(a).list()),
+                call("GetService reference: \"x\"", a -> new Services(a).get("x")),
+                call("CreateService spec { task { force_update: 3 } } " + by, a -> new Services(a).create(spec, ANN)),
                 call(
                         "UpdateService id: \"x\" version { index: 4 } spec { task { force_update: 3 } } " + by,
-                        a -> new ServicesClient(a).update("x", 4, spec, ANN)),
-                call("RollbackService id: \"x\" version { index: 4 } revision: 2 " + by, a -> new ServicesClient(a)
+                        a -> new Services(a).update("x", 4, spec, ANN)),
+                call("RollbackService id: \"x\" version { index: 4 } revision: 2 " + by, a -> new Services(a)
                         .rollback("x", 4, OptionalLong.of(2), ANN)),
-                call("RollbackService id: \"x\" version { index: 4 } " + by, a -> new ServicesClient(a)
+                call("RollbackService id: \"x\" version { index: 4 } " + by, a -> new Services(a)
                         .rollback("x", 4, OptionalLong.empty(), ANN)),
-                call("GetServiceHistory reference: \"x\"", a -> new ServicesClient(a).history("x")),
-                call("ExplainService reference: \"x\"", a -> new ServicesClient(a).explain("x")),
-                call("ListTasks", a -> new TasksClient(a).list()),
-                call("ListTasksOfService reference: \"x\"", a -> new TasksClient(a).ofService("x")),
-                call("ListTasksOnNode reference: \"x\"", a -> new TasksClient(a).onNode("x")),
-                call("GetTask reference: \"x\"", a -> new TasksClient(a).get("x")),
-                call("ListNodes", a -> new NodesClient(a, () -> "me").list()),
-                call("GetNode reference: \"me\"", a -> new NodesClient(a, () -> "me").get("self")),
+                call("ListTasks", a -> new Tasks(a).list()),
+                call("ListTasksOfService reference: \"x\"", a -> new Tasks(a).ofService("x")),
+                call("ListTasksOnNode reference: \"x\"", a -> new Tasks(a).onNode("x")),
+                call("GetTask reference: \"x\"", a -> new Tasks(a).get("x")),
+                call("ListNodes", a -> new Nodes(a, () -> "me").list()),
+                call("GetNode reference: \"me\"", a -> new Nodes(a, () -> "me").get("self")),
                 call(
                         "UpdateNode id: \"x\" version { index: 4 } spec { desired_role: NODE_ROLE_MANAGER }",
-                        a -> new NodesClient(a, () -> "me")
+                        a -> new Nodes(a, () -> "me")
                                 .update(
                                         "x",
                                         4,
                                         NodeSpec.newBuilder()
                                                 .setDesiredRole(NodeRole.NODE_ROLE_MANAGER)
                                                 .build())),
-                call("ListNetworks", a -> new NetworksClient(a).list()),
-                call("GetNetwork reference: \"x\"", a -> new NetworksClient(a).get("x")),
-                call("CheckNetwork reference: \"x\"", a -> new NetworksClient(a).check("x")),
-                call("ListVolumes", a -> new VolumesClient(a).list()),
-                call("GetVolume reference: \"x\"", a -> new VolumesClient(a).get("x")),
-                call("RemoveVolume reference: \"x\"", a -> done(() -> new VolumesClient(a).remove("x"))),
+                call("ListNetworks", a -> new Networks(a).list()),
+                call("GetNetwork reference: \"x\"", a -> new Networks(a).get("x")),
+                call("ListVolumes", a -> new Volumes(a).list()),
+                call("GetVolume reference: \"x\"", a -> new Volumes(a).get("x")),
+                call("RemoveVolume reference: \"x\"", a -> done(() -> new Volumes(a).remove("x"))),
                 call("ListConfigs", a -> new ContentsClient<>(a, ContentMethods.CONFIGS).list()),
                 call("GetConfig reference: \"x\"", a -> new ContentsClient<>(a, ContentMethods.CONFIGS).get("x")),
                 call("GetConfigHistory reference: \"x\"", a -> new ContentsClient<>(a, ContentMethods.CONFIGS)
@@ -185,28 +177,20 @@ class TypedCallsTest {
                 call("GetPlugin reference: \"x\"", a -> new PluginsClient(a, TypedCallsTest::file, () -> false)
                         .get("x")),
                 call(
-                        "RemovePlugin reference: \"x\"",
-                        a -> done(() -> new PluginsClient(a, TypedCallsTest::file, () -> false).remove("x"))),
-                call(
                         "Login registry: \"x\" credentials: \"y\"",
                         a -> done(() -> new RegistriesClient(a, () -> {}).login("x", "y"))),
                 call("Logout registry: \"x\"", a -> done(() -> new RegistriesClient(a, () -> {}).logout("x"))),
-                call("BeginUpgrade", a -> new UpgradesClient(a, () -> null).rollBack()),
-                call("GetCluster", a -> new ClustersClient(a).get()),
-                call("UpdateCluster version { index: 4 } spec { }", a -> new ClustersClient(a)
+                call("GetCluster", a -> new Clusters(a).get()),
+                call("UpdateCluster version { index: 4 } spec { }", a -> new Clusters(a)
                         .update(4, ClusterSpec.getDefaultInstance())),
-                call("GetJoinToken role: NODE_ROLE_MANAGER rotate: true", a -> new ClustersClient(a)
+                call("GetJoinToken role: NODE_ROLE_MANAGER rotate: true", a -> new Clusters(a)
                         .joinToken(NodeRole.NODE_ROLE_MANAGER, true)),
-                call("GetUnlockKey rotate: true", a -> new ClustersClient(a).unlockKey(true)),
-                call("GetRootCertificate", a -> new ClustersClient(a).rootCertificate()),
-                call("RotateRoot", a -> done(() -> new ClustersClient(a).rotateRoot(Optional.empty(), 0))),
+                call("GetUnlockKey rotate: true", a -> new Clusters(a).unlockKey(true)),
+                call("RotateRoot", a -> done(() -> new Clusters(a).rotateRoot(Optional.empty(), 0))),
                 call(
                         "RotateRoot signer { certificate: \"c\" key: \"k\" } force_rotate: 3",
-                        a -> done(
-                                () -> new ClustersClient(a).rotateRoot(Optional.of(new Clusters.Signer("c", "k")), 3))),
-                call("GetRotation", a -> new ClustersClient(a).rotation()),
-                call("Rebalance dry_run: true max_parallel: 2", a -> new ClustersClient(a).rebalance(true, 2)),
-                call("GetManagers", a -> new ClustersClient(a).managers()));
+                        a -> done(() -> new Clusters(a).rotateRoot(Optional.of(new Clusters.Signer("c", "k")), 3))),
+                call("GetManagers", a -> new Clusters(a).managers()));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -222,7 +206,7 @@ class TypedCallsTest {
         answers.put("GetNode", Node.newBuilder().setId("n").build());
         answers.put("GetSecret", Secret.newBuilder().setId("s").build());
 
-        new NodesClient(api, () -> "me").remove("x", true);
+        new Nodes(api, () -> "me").remove("x", true);
         new ContentsClient<>(api, ContentMethods.SECRETS).remove("y");
 
         assertThat(requests)
@@ -257,68 +241,14 @@ class TypedCallsTest {
     }
 
     @Test
-    void convertsAllResponseFields() {
-        answers.put(
-                "ExplainService",
-                ExplanationList.newBuilder()
-                        .addExplanations(Explanation.newBuilder()
-                                .setTask("t")
-                                .setSubject("web.1")
-                                .addReasons("no room"))
-                        .build());
+    void joinTokenIsNotInItsDescription() {
         answers.put(
                 "GetJoinToken",
                 Invitation.newBuilder().setToken("SWMTKN").addManagers("a:2377").build());
-        answers.put(
-                "GetRotation",
-                Rotation.newBuilder()
-                        .setUnderWay(true)
-                        .setRotatedNodes(2)
-                        .setNodes(5)
-                        .build());
-        answers.put(
-                "Rebalance",
-                MoveList.newBuilder()
-                        .addMoves(
-                                Move.newBuilder().setTask("t").setFromNode("a").setToNode("b"))
-                        .build());
-        answers.put(
-                "GetManagers",
-                Managers.newBuilder()
-                        .setAnsweredBy("a")
-                        .setLeader("b")
-                        .setTerm(3)
-                        .setCommitIndex(4)
-                        .setAppliedIndex(5)
-                        .setLostQuorum(true)
-                        .setMayFail(6)
-                        .addManagers(Manager.newBuilder()
-                                .setNodeId("a")
-                                .setHostname("alpha")
-                                .setAddress("a:2377")
-                                .setVoter(true)
-                                .setReachable(true)
-                                .setLag(-1))
-                        .build());
-        Clusters clusters = new ClustersClient(api);
 
-        assertThat(new ServicesClient(api).explain("web"))
-                .containsExactly(new Services.Explanation("t", "web.1", List.of("no room")));
-        Clusters.Invitation invitation = clusters.joinToken(NodeRole.NODE_ROLE_WORKER, false);
+        Clusters.Invitation invitation = new Clusters(api).joinToken(NodeRole.NODE_ROLE_WORKER, false);
+
         assertThat(invitation).isEqualTo(new Clusters.Invitation("SWMTKN", List.of("a:2377")));
         assertThat(invitation.toString()).doesNotContain("SWMTKN");
-        assertThat(clusters.rotation()).isEqualTo(new Clusters.Rotation(true, 2, 5));
-        assertThat(clusters.rebalance(false, 1)).containsExactly(new Rebalancer.Move("t", "a", "b"));
-        assertThat(clusters.managers())
-                .isEqualTo(new Clusters.ManagersStatus(
-                        "a",
-                        "b",
-                        3,
-                        4,
-                        5,
-                        true,
-                        6,
-                        List.of(new Clusters.Manager("a", "alpha", "a:2377", true, false, true, -1)),
-                        Optional.empty()));
     }
 }

@@ -394,10 +394,10 @@ class ComposeCommandsTest {
         assertThatThrownBy(() -> printed(up(), "-d")).hasMessageContaining("external volume shop_dta does not exist");
         assertThat(images.pulled).isEmpty();
 
-        control.volumes()
-                .create(VolumeSpec.newBuilder()
+        control.leader()
+                .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
                         .setAnnotations(Annotations.newBuilder().setName("shop_dta"))
-                        .build());
+                        .build()));
         printed(up(), "-d");
         assertThat(control.stacks.calls).hasSize(1);
     }
@@ -705,11 +705,11 @@ class ComposeCommandsTest {
 
     @Test
     void downRemovesVolumesOnlyWithFlag() {
-        control.volumes()
-                .create(VolumeSpec.newBuilder()
+        control.leader()
+                .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
                         .setAnnotations(
                                 Annotations.newBuilder().setName("shop_data").putLabels(Stacks.LABEL, "shop"))
-                        .build());
+                        .build()));
         control.stacks.changes.add(StackChange.newBuilder()
                 .setAction(Action.REMOVE)
                 .setNoun("network")

@@ -180,7 +180,7 @@ public record NetworkEndpoints(
         String driver = json.get("Driver").map(JsonValue::text).orElse("");
         String scope = json.get("Scope").map(JsonValue::text).orElse("");
         if (driver.equals("overlay") || scope.equals(SWARM)) {
-            Network network = control.networks().create(NetworkTree.spec(json));
+            Network network = control.leader().call(leader -> leader.createNetwork(NetworkTree.spec(json)));
             ContainerNetworks localNetworks = containerNetworks.get();
             if (localNetworks != null && network.getSpec().getAttachable()) {
                 // Wait until the network exists on this node, because the next request may be a "docker run" that uses

@@ -149,7 +149,8 @@ public record VolumeEndpoints(
         }
         if (managerCheck.isManager()) {
             try {
-                Volume volume = control.volumes().create(withGeneratedName(VolumeTree.spec(json), engineVolume));
+                VolumeSpec spec = withGeneratedName(VolumeTree.spec(json), engineVolume);
+Volume volume = control.leader().call(leader -> leader.createVolume(spec));
                 call.respond(201, engineVolume.orElseGet(() -> VolumeTree.of(volume)));
                 return;
             } catch (SkepException e) {

@@ -24,7 +24,8 @@ import org.skep.control.Control;
 import org.skep.control.HostAccessGuard;
 import org.skep.control.Logs;
 import org.skep.control.TaskAccess;
-import org.skep.control.Tasks;
+import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.StubControl;
 import org.skep.docker.api.testing.PartialStub;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.LogMessage;
@@ -32,7 +33,7 @@ import org.skep.protocol.LogStream;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
-import org.skep.protocol.control.TaskCounts;
+import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecPlace;
@@ -82,40 +83,13 @@ class RemoteTaskHandlerTest {
     }
 
     private Control swarm() {
-        Tasks tasks = new Tasks() {
-            @Override
-            public Map<String, TaskCounts> counts() {
-                throw new UnsupportedOperationException();
+        FakeLeader leader = new FakeLeader().tasks(() -> List.of(task()));
+        leader.on(ControlGrpc.getGetTaskMethod(), request -> {
+            if (Set.of("web.1.task1", "task1").contains(request.getReference())) {
+                return task();
             }
-
-            @Override
-            public List<Task> list() {
-                return List.of(task());
-            }
-
-            @Override
-            public List<Task> ofService(String serviceId) {
-                return list();
-            }
-
-            @Override
-            public List<Task> allOfService(String serviceId) {
-                return list();
-            }
-
-            @Override
-            public List<Task> onNode(String nodeId) {
-                return list();
-            }
-
-            @Override
-            public Task get(String reference) {
-                if (Set.of("web.1.task1", "task1").contains(reference)) {
-                    return task();
-                }
-                throw SkepException.user("NOT_FOUND", "no task " + reference, "");
-            }
-        };
+            throw SkepException.user("NOT_FOUND", "no task " + request.getReference(), "");
+        });
         Logs logs = (reference, query, lines, warnings) -> lines.accept(LogMessage.newBuilder()
                 .setStream(LogStream.LOG_STREAM_STDERR)
                 .setData(ByteString.copyFromUtf8(
@@ -123,7 +97,7 @@ class RemoteTaskHandlerTest {
                 .build());
         Map<String, Object> parts = Map.of(
                 "tasks",
-                tasks,
+                new StubControl(leader).tasks(),
                 "logs",
                 logs,
                 "taskAccess",

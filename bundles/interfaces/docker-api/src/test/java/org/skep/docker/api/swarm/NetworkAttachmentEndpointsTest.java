@@ -12,9 +12,9 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.api.network.NetworkDescription;
-import org.skep.control.Control;
-import org.skep.control.Networks;
 import org.skep.control.Swarm;
+import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.StubControl;
 import org.skep.docker.api.http.ApiPath;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.DefaultHeadersExchange;
@@ -23,6 +23,7 @@ import org.skep.docker.api.http.ReadHandlers;
 import org.skep.docker.api.testing.PartialStub;
 import org.skep.docker.api.testing.RecordingExchange;
 import org.skep.protocol.Network;
+import org.skep.protocol.control.ControlGrpc;
 import org.skep.shell.budget.ResponseBudget;
 
 class NetworkAttachmentEndpointsTest {
@@ -34,15 +35,16 @@ class NetworkAttachmentEndpointsTest {
     private final ApiRouter routes = new ApiRouter();
 
     NetworkAttachmentEndpointsTest() {
-        Networks known = PartialStub.of(
-                Networks.class,
-                Map.of("get", args -> Arrays.asList("open", "open1").contains(args[0]) ? OPEN : CLOSED));
+        FakeLeader leader = new FakeLeader()
+                .on(
+                        ControlGrpc.getGetNetworkMethod(),
+                        request -> Arrays.asList("open", "open1").contains(request.getReference()) ? OPEN : CLOSED);
         Swarm.Status status = new Swarm.Status(
                 Swarm.State.ACTIVE, "n1", "c1", true, true, "", "", "", Optional.empty(), List.of(), "a", "docker", "");
         ContainerNetworks engine = PartialStub.of(
                 ContainerNetworks.class, Map.of("connect", this::recordCall, "disconnect", this::recordCall));
         new NetworkAttachmentEndpoints(new NetworkEndpoints(
-                        PartialStub.of(Control.class, Map.of("networks", args -> known)),
+                        new StubControl(leader),
                         new ManagerCheck(PartialStub.of(Swarm.class, Map.of("membership", args -> status))),
                         new LocalEngineClient(() -> null),
                         () -> engine,

@@ -9,12 +9,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
-import org.skep.control.Control;
-import org.skep.control.Networks;
-import org.skep.control.Nodes;
-import org.skep.control.Services;
 import org.skep.control.Swarm;
-import org.skep.control.Tasks;
+import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.StubControl;
 import org.skep.docker.api.http.ApiPath;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.DefaultHeadersExchange;
@@ -40,21 +37,15 @@ class NetworkEndpointsTest {
         front.getIpamBuilder().addConfigsBuilder().setSubnet("10.0.1.0/24").setGateway("10.0.1.1");
         List<Node> hosts = List.of(node("n1", "10.0.1.2/24"), node("n2", "10.0.1.3/24"));
         List<Task> running = List.of(task(1, "n1"), task(2, "n2"));
-        Networks networks = PartialStub.of(Networks.class, Map.of("get", args -> front.build()));
-        Nodes nodes = PartialStub.of(Nodes.class, Map.of("list", args -> hosts, "get", args -> hosts.get(0)));
-        Tasks tasks =
-                PartialStub.of(Tasks.class, Map.of("list", args -> running, "onNode", args -> List.of(running.get(0))));
-        Services services = PartialStub.of(Services.class, Map.of("list", args -> List.of(web())));
+        FakeLeader leader = new FakeLeader()
+                .networks(() -> List.of(front.build()))
+                .nodes(() -> hosts)
+                .tasks(() -> running)
+                .services(() -> List.of(web()));
         Swarm.Status status = new Swarm.Status(
                 Swarm.State.ACTIVE, "n1", "c1", true, true, "", "", "", Optional.empty(), List.of(), "a", "docker", "");
         new NetworkEndpoints(
-                        PartialStub.of(
-                                Control.class,
-                                Map.of(
-                                        "networks", args -> networks,
-                                        "nodes", args -> nodes,
-                                        "tasks", args -> tasks,
-                                        "services", args -> services)),
+                        new StubControl(leader),
                         new ManagerCheck(PartialStub.of(Swarm.class, Map.of("membership", args -> status))),
                         new LocalEngineClient(() -> null),
                         () -> null,

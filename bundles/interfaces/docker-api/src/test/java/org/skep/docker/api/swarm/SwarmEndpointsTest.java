@@ -7,13 +7,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
-import org.skep.control.Clusters;
-import org.skep.control.Control;
 import org.skep.control.Swarm;
+import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.StubControl;
 import org.skep.docker.api.http.ApiPath;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.DefaultHeadersExchange;
@@ -24,13 +23,15 @@ import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterDefaults;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.RootCA;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.RotateRootRequest;
 import org.skep.template.Json;
 
 class SwarmEndpointsTest {
 
     private final RootCA root = RootRotation.found(Instant.now());
     private final List<Swarm.Creation> created = new ArrayList<>();
-    private final List<List<Object>> rotations = new ArrayList<>();
+    private final List<RotateRootRequest> rotations = new ArrayList<>();
     private final ApiRouter routes = new ApiRouter();
     private Cluster cluster = Cluster.newBuilder()
             .setRootCa(root)
@@ -38,20 +39,19 @@ class SwarmEndpointsTest {
             .build();
 
     SwarmEndpointsTest() {
-        Clusters clusters = PartialStub.of(
-                Clusters.class,
-                Map.of(
-                        "get",
-                        args -> cluster,
-                        "update",
-                        args -> cluster = cluster.toBuilder()
-                                .setSpec((ClusterSpec) args[1])
-                                .build(),
-                        "updateAndRotateRoot",
-                        args -> rotations.add(List.of(args[2], args[3])) ? null : null));
+        FakeLeader leader = new FakeLeader();
+        leader.on(ControlGrpc.getGetClusterMethod(), request -> cluster);
+        leader.on(ControlGrpc.getUpdateClusterMethod(), request -> {
+            if (request.hasRotateRoot()) {
+                rotations.add(request.getRotateRoot());
+            } else {
+                cluster = cluster.toBuilder().setSpec(request.getSpec()).build();
+            }
+            return cluster;
+        });
         Swarm swarm =
                 PartialStub.of(Swarm.class, Map.of("init", args -> created.add((Swarm.Creation) args[0]) ? "n1" : ""));
-        new SwarmEndpoints(PartialStub.of(Control.class, Map.of("clusters", args -> clusters)), swarm).register(routes);
+        new SwarmEndpoints(new StubControl(leader), swarm).register(routes);
     }
 
     private void post(String path, String body) throws Exception {
@@ -93,7 +93,9 @@ class SwarmEndpointsTest {
                 .build();
         updateCaConfig(Map.of("SigningCACert", own, "SigningCAKey", "k"));
 
-        assertThat(rotations).containsExactly(List.of(Optional.of(new Clusters.Signer(own, "k")), 0L));
+        RotateRootRequest.Builder expected = RotateRootRequest.newBuilder();
+        expected.getSignerBuilder().setCertificate(own).setKey("k");
+        assertThat(rotations).containsExactly(expected.build());
     }
 
     @Test
@@ -106,7 +108,9 @@ class SwarmEndpointsTest {
         updateCaConfig(Map.of("ForceRotate", 7));
         updateCaConfig(Map.of());
 
-        assertThat(rotations).containsExactly(List.of(Optional.empty(), 7L));
+        assertThat(rotations)
+                .containsExactly(
+                        RotateRootRequest.newBuilder().setForceRotate(7).build());
     }
 
     @Test

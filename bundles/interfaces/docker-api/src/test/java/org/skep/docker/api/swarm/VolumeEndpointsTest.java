@@ -13,11 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
-import org.skep.control.Control;
 import org.skep.control.HostAccessGuard;
-import org.skep.control.Services;
 import org.skep.control.Swarm;
-import org.skep.control.Volumes;
+import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.StubControl;
 import org.skep.docker.api.http.ApiPath;
 import org.skep.docker.api.http.ApiRouter;
 import org.skep.docker.api.http.DefaultHeadersExchange;
@@ -53,20 +52,17 @@ class VolumeEndpointsTest {
                 .addMountsBuilder()
                 .setType(Mount.Type.VOLUME)
                 .setSource("data");
-        Volumes volumes = PartialStub.of(Volumes.class, Map.of("list", args -> List.of(data.build(), rest.build())));
-        Services services = PartialStub.of(Services.class, Map.of("list", args -> List.of(db.build())));
+        FakeLeader leader = new FakeLeader()
+                .volumes(() -> List.of(data.build(), rest.build()))
+                .services(() -> List.of(db.build()));
 
         new VolumeEndpoints(
-                        PartialStub.of(
-                                Control.class,
-                                Map.of(
-                                        "volumes",
-                                        args -> volumes,
-                                        "services",
-                                        args -> services,
-                                        "hostAccess",
-                                        args -> PartialStub.of(
-                                                HostAccessGuard.class, Map.of("createVolume", none -> null)))),
+                        new StubControl(leader) {
+                            @Override
+                            public HostAccessGuard hostAccess() {
+                                return PartialStub.of(HostAccessGuard.class, Map.of("createVolume", none -> null));
+                            }
+                        },
                         new ManagerCheck(PartialStub.of(Swarm.class, Map.of("membership", args -> status()))),
                         new LocalEngineClient(
                                 () -> PartialStub.of(EngineAccess.class, Map.of("request", args -> ask()))),

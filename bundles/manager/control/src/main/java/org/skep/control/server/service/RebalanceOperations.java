@@ -55,7 +55,7 @@ public final class RebalanceOperations implements ControlMethods {
                 part -> MoveList.newBuilder().addAllMoves(part).build());
     }
 
-    /** See {@link org.skep.control.Clusters#rebalance}. */
+    /** Returns the moves in order. A task has a {@code relocation} until the task is moved, or its move has failed. */
     List<Move> start(boolean dryRun, int maxParallel) {
         if (maxParallel < 1) {
             throw SkepException.user(

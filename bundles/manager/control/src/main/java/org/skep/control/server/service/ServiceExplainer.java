@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.scheduling.PlacementStrategy;
-import org.skep.control.Services.Explanation;
 import org.skep.control.status.ServiceState;
 import org.skep.control.status.SlotStatus;
 import org.skep.control.status.UnavailableNodes;
@@ -24,6 +23,7 @@ import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.advice.RecoveryAdvice;
+import org.skep.protocol.control.Explanation;
 import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Capacity;
@@ -68,7 +68,11 @@ final class ServiceExplainer {
             if (UnavailableNodes.affect(slot.task())) {
                 unavailable.ifPresent(reasons::add);
             }
-            return new Explanation(slot.task().getId(), slot.name(), reasons);
+            return Explanation.newBuilder()
+                    .setTask(slot.task().getId())
+                    .setSubject(slot.name())
+                    .addAllReasons(reasons)
+                    .build();
         });
         Stream<Explanation> missingTasks = status.global() && !status.idle()
                 ? view.nodes().all().stream().flatMap(node -> explainMissingTask(node).stream())
@@ -91,7 +95,10 @@ final class ServiceExplainer {
     }
 
     private Explanation ofService(List<String> reasons) {
-        return new Explanation("", Names.of(service), reasons);
+        return Explanation.newBuilder()
+                .setSubject(Names.of(service))
+                .addAllReasons(reasons)
+                .build();
     }
 
     /** Names the data that the task does not use. The task's own warning ends with the task, but this data stays. */
@@ -195,7 +202,10 @@ final class ServiceExplainer {
         String name = Names.of(node);
         String why =
                 "no task on node " + name + ": " + exclusionReason(node).orElse("the task has not been created yet");
-        return Optional.of(new Explanation("", Names.of(service) + "." + name, List.of(why)));
+        return Optional.of(Explanation.newBuilder()
+                .setSubject(Names.of(service) + "." + name)
+                .addReasons(why)
+                .build());
     }
 
     private Optional<String> describeMissingReplicas() {

@@ -23,7 +23,6 @@ import org.skep.api.SkepException;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.ServiceOption;
-import org.skep.control.Services;
 import org.skep.control.plugin.PluginService;
 import org.skep.control.plugin.PluginServices;
 import org.skep.control.plugin.ServiceOptions;
@@ -33,6 +32,7 @@ import org.skep.protocol.LabelPorts;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
+import org.skep.protocol.control.Explanation;
 import org.skep.store.View;
 
 /** Calls the {@link ServiceExtension}s of this node. Do not call this class inside a store transaction. */
@@ -278,13 +278,16 @@ public final class ServiceExtensions implements ServiceOptions {
     }
 
     /** Returns the extensions' lines for {@code service explain}. A failure of an extension becomes one line. */
-    List<Services.Explanation> explain(String serviceId) {
-        List<Services.Explanation> explanations = new ArrayList<>();
+    List<Explanation> explain(String serviceId) {
+        List<Explanation> explanations = new ArrayList<>();
         for (PluginService<ServiceExtension> extension : extensions.all()) {
             explanationLines(extension, serviceId).stream()
                     .limit(MAX_EXPLANATION_LINES)
                     .map(line -> List.of(line.replaceAll("\\p{Cntrl}", " ")))
-                    .forEach(reasons -> explanations.add(new Services.Explanation("", extension.owner(), reasons)));
+                    .forEach(reasons -> explanations.add(Explanation.newBuilder()
+                            .setSubject(extension.owner())
+                            .addAllReasons(reasons)
+                            .build()));
         }
         return explanations;
     }

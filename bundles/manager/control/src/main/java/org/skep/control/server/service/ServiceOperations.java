@@ -10,7 +10,6 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.Services;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
@@ -103,22 +102,12 @@ public final class ServiceOperations implements ControlMethods {
                 part -> RevisionList.newBuilder().addAllRevisions(part).build());
         api.addList(
                 ControlGrpc.getExplainServiceMethod(),
-                call -> explain(call.getReference()).stream()
-                        .map(ServiceOperations::toProto)
-                        .toList(),
+                call -> explain(call.getReference()),
                 part -> ExplanationList.newBuilder().addAllExplanations(part).build());
     }
 
     private static OptionalLong revision(RollbackServiceRequest request) {
         return request.getRevision() == 0 ? OptionalLong.empty() : OptionalLong.of(request.getRevision());
-    }
-
-    private static Explanation toProto(Services.Explanation line) {
-        return Explanation.newBuilder()
-                .setTask(line.task())
-                .setSubject(line.subject())
-                .addAllReasons(line.reasons())
-                .build();
     }
 
     public static Service find(View view, String reference) {
@@ -248,10 +237,10 @@ public final class ServiceOperations implements ControlMethods {
         return Revisions.of(view, find(view, reference).getId());
     }
 
-    public List<Services.Explanation> explain(String reference) {
+    public List<Explanation> explain(String reference) {
         View view = store.view();
         Service service = find(view, reference);
-        List<Services.Explanation> tasks = new ServiceExplainer(view, service, clock.instant()).lines();
+        List<Explanation> tasks = new ServiceExplainer(view, service, clock.instant()).lines();
         return Stream.concat(tasks.stream(), extensions.explain(service.getId()).stream())
                 .toList();
     }

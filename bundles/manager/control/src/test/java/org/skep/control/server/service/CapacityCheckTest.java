@@ -198,7 +198,7 @@ class CapacityCheckTest {
         services.create(replicated("web", 1), ANN);
         reportHeap(ManagerFixture.NODE_ID, 32 << 20);
 
-        assertThat(services.explain("web").stream().flatMap(line -> line.reasons().stream()))
+        assertThat(services.explain("web").stream().flatMap(line -> line.getReasonsList().stream()))
                 .anyMatch(reason -> reason.startsWith("the managers are full"));
     }
 }

@@ -12,7 +12,6 @@ import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.skep.control.Services.Explanation;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerFixture;
 import org.skep.protocol.Annotations;
@@ -31,6 +30,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.UpdateStatus;
+import org.skep.protocol.control.Explanation;
 
 class ServiceExplainerTest {
 
@@ -70,13 +70,13 @@ class ServiceExplainerTest {
 
         Explanation explanation = services.explain("web").get(0);
 
-        assertThat(explanation.task()).isEqualTo("t1");
-        assertThat(explanation.subject()).isEqualTo("web.1");
-        assertThat(explanation.reasons())
+        assertThat(explanation.getTask()).isEqualTo("t1");
+        assertThat(explanation.getSubject()).isEqualTo("web.1");
+        assertThat(explanation.getReasonsList())
                 .first()
                 .asString()
                 .isEqualTo("running on node alpha since 2026-11-20T12:00:00Z");
-        assertThat(explanation.reasons().get(1))
+        assertThat(explanation.getReasonsList().get(1))
                 .isEqualTo("placed by spreading over nodes that are ready, active (1 of 1 now)");
     }
 
@@ -117,7 +117,7 @@ class ServiceExplainerTest {
     }
 
     private List<String> taskAccess() {
-        return services.explain("web").get(1).reasons();
+        return services.explain("web").get(1).getReasonsList();
     }
 
     @Test
@@ -126,7 +126,7 @@ class ServiceExplainerTest {
                 webTask("t1", TaskState.PENDING, "no suitable node (scheduling constraints not satisfied on 1 node)")
                         .clearNodeId());
 
-        assertThat(only("web").reasons())
+        assertThat(only("web").getReasonsList())
                 .containsExactly(
                         "cannot be scheduled: no suitable node (scheduling constraints not satisfied on 1 node)");
     }
@@ -139,7 +139,7 @@ class ServiceExplainerTest {
         String error = "no suitable node (1 node not available for new tasks)";
         manager.givenTask(webTask("t1", TaskState.PENDING, error).clearNodeId());
 
-        List<String> reasons = only("web").reasons();
+        List<String> reasons = only("web").getReasonsList();
 
         assertThat(reasons).containsExactly("cannot be scheduled: " + error, "not available: beta is drained");
     }
@@ -154,7 +154,7 @@ class ServiceExplainerTest {
                         .setFailures(1)
                         .setNextTry(Timestamp.newBuilder().setSeconds(NOW.getEpochSecond() + 2))));
 
-        assertThat(only("web").reasons())
+        assertThat(only("web").getReasonsList())
                 .anyMatch(line -> line.equals("ready on node alpha: next start at 2026-11-20T12:00:05Z"))
                 .anyMatch(line -> line.contains("the previous task failed") && line.contains("non-zero exit (1)"));
     }
@@ -165,7 +165,7 @@ class ServiceExplainerTest {
         ended.getSpecBuilder().setRestart(RestartPolicy.newBuilder().setCondition(RestartPolicy.RestartCondition.NONE));
         manager.givenTask(ended);
 
-        assertThat(only("web").reasons())
+        assertThat(only("web").getReasonsList())
                 .containsExactly(
                         "complete on node alpha at 2026-11-20T12:00:00Z",
                         "not restarted: the restart condition is none");
@@ -173,11 +173,11 @@ class ServiceExplainerTest {
 
     @Test
     void missingReplicasAndNoReplicasAreExplained() {
-        assertThat(only("web").reasons()).containsExactly("1 of 1 replicas have no task yet");
+        assertThat(only("web").getReasonsList()).containsExactly("1 of 1 replicas have no task yet");
         ServiceSpec.Builder none = spec("none").toBuilder();
         none.getReplicatedBuilder().setReplicas(0);
         services.create(none.build(), ANN);
-        assertThat(only("none").reasons()).containsExactly("the service has 0 replicas");
+        assertThat(only("none").getReasonsList()).containsExactly("the service has 0 replicas");
     }
 
     @Test
@@ -189,7 +189,7 @@ class ServiceExplainerTest {
                         .setMessage("task t1 failed"))
                 .build()));
 
-        assertThat(services.explain("web").get(1).reasons()).containsExactly("task t1 failed");
+        assertThat(services.explain("web").get(1).getReasonsList()).containsExactly("task t1 failed");
     }
 
     @Test
@@ -198,7 +198,7 @@ class ServiceExplainerTest {
         global.getTaskBuilder().getPlacementBuilder().addConstraints("node.labels.zone==east");
         services.create(global.build(), ANN);
 
-        assertThat(only("agent").reasons())
+        assertThat(only("agent").getReasonsList())
                 .containsExactly("no task on node alpha: does not meet node.labels.zone==east");
 
         manager.store.write(tx -> {
@@ -207,7 +207,7 @@ class ServiceExplainerTest {
             node.getSpecBuilder().getAnnotationsBuilder().putLabels("zone", "East");
             tx.update(node.build());
         });
-        assertThat(only("agent").reasons()).containsExactly("no task on node alpha: its availability is drain");
+        assertThat(only("agent").getReasonsList()).containsExactly("no task on node alpha: its availability is drain");
     }
 
     @Test
@@ -218,7 +218,7 @@ class ServiceExplainerTest {
                         .setFailures(4)
                         .setNextTry(Timestamp.newBuilder().setSeconds(NOW.getEpochSecond() + 40))));
 
-        assertThat(only("web").reasons())
+        assertThat(only("web").getReasonsList())
                 .contains("ready on node alpha: crash loop, 4 consecutive tasks failed;"
                         + " next start at 2026-11-20T12:00:43Z, or at once with \"service update --force\"");
     }
@@ -233,7 +233,7 @@ class ServiceExplainerTest {
         String id = services.create(packed.build(), ANN).getId();
         manager.givenTask(task("p1", id, "packed", 1, TaskState.RUNNING).setNodeId(ManagerFixture.NODE_ID));
 
-        assertThat(services.explain("packed").get(0).reasons())
+        assertThat(services.explain("packed").get(0).getReasonsList())
                 .anyMatch(reason ->
                         reason.startsWith("placed by spreading over node.labels.zone, then over nodes that are ready"));
     }
@@ -249,9 +249,9 @@ class ServiceExplainerTest {
 
         List<Explanation> all = services.explain("job");
 
-        assertThat(all.get(0).reasons()).hasSize(1);
-        assertThat(all.get(0).reasons().get(0)).startsWith("complete on node alpha");
-        assertThat(all.get(1).reasons())
+        assertThat(all.get(0).getReasonsList()).hasSize(1);
+        assertThat(all.get(0).getReasonsList().get(0)).startsWith("complete on node alpha");
+        assertThat(all.get(1).getReasonsList())
                 .containsExactly("1 of 3 tasks have completed; 2 are waiting, because at most 1 run at a time");
     }
 }

@@ -18,7 +18,6 @@ import org.skep.api.SkepException;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.ServiceOption;
-import org.skep.control.Services.Explanation;
 import org.skep.control.Stacks;
 import org.skep.control.plugin.PluginServices;
 import org.skep.control.server.ManagerFixture;
@@ -34,6 +33,7 @@ import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
+import org.skep.protocol.control.Explanation;
 import org.skep.protocol.stack.StackSpec;
 
 /** Tests how the operations on services and stacks call the extensions of plug-ins. */
@@ -243,12 +243,16 @@ class ServiceExtensionsTest {
         String id = services.create(routed("web", "a"), ANN).getId();
 
         List<Explanation> lines = services.explain("web").stream()
-                .filter(line -> line.subject().startsWith("org.example."))
+                .filter(line -> line.getSubject().startsWith("org.example."))
                 .toList();
 
         assertThat(extensions.all()).containsExactly(ROUTE);
         assertThat(lines).hasSize(2);
-        assertThat(lines.get(0).reasons().get(0)).contains("org.example.broken", "no explanation");
-        assertThat(lines.get(1)).isEqualTo(new Explanation("", "org.example.routes", List.of("routed to " + id)));
+        assertThat(lines.get(0).getReasonsList().get(0)).contains("org.example.broken", "no explanation");
+        assertThat(lines.get(1))
+                .isEqualTo(Explanation.newBuilder()
+                        .setSubject("org.example.routes")
+                        .addReasons("routed to " + id)
+                        .build());
     }
 }
