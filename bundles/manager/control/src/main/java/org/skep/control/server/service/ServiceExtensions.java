@@ -167,28 +167,44 @@ public final class ServiceExtensions implements ServiceOptions {
         for (PluginService<ServiceExtension> extension : extensions.all()) {
             for (ServiceOption option : options(extension)) {
                 String value = labels.getLabelsOrDefault(option.label(), "");
-                if (!value.isBlank() && !value.equals(stored.getLabelsOrDefault(option.label(), ""))) {
-                    List<Integer> ports = extension
-                            .start(service -> service.taskPorts(new SpecDefinition(spec), option).stream()
-                                    .filter(port -> port >= 1 && port <= MAX_PORT)
-                                    .sorted()
-                                    .toList())
-                            .getOrCancel();
-                    if (!ports.isEmpty()) {
-                        entries.put(
-                                option.label(),
-                                LabelPorts.newBuilder()
-                                        .setLabel(option.label())
-                                        .setValue(value)
-                                        .addAllPorts(ports)
-                                        .build());
-                    }
+                if (value.isBlank() || entries.containsKey(option.label())) {
+                    continue;
+                }
+                boolean changed = !value.equals(stored.getLabelsOrDefault(option.label(), ""));
+                List<Integer> ports = requestPorts(extension, spec, option, changed);
+                // An unchanged label lacks its ports if the label was set while the plug-in was stopped.
+                if (changed ? !ports.isEmpty() : !TaskPorts.of(stored).containsAll(ports)) {
+                    entries.put(
+                            option.label(),
+                            LabelPorts.newBuilder()
+                                    .setLabel(option.label())
+                                    .setValue(value)
+                                    .addAllPorts(ports)
+                                    .build());
                 }
             }
         }
         return spec.toBuilder()
                 .setAnnotations(labels.toBuilder().clearTaskPorts().addAllTaskPorts(entries.values()))
                 .build();
+    }
+
+    /** @param required whether a failure of the plug-in rejects the change */
+    private static List<Integer> requestPorts(
+            PluginService<ServiceExtension> extension, ServiceSpec spec, ServiceOption option, boolean required) {
+        try {
+            return extension
+                    .start(service -> service.taskPorts(new SpecDefinition(spec), option).stream()
+                            .filter(port -> port >= 1 && port <= MAX_PORT)
+                            .sorted()
+                            .toList())
+                    .getOrCancel();
+        } catch (SkepException e) {
+            if (required || Thread.currentThread().isInterrupted()) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     private static List<Integer> addedPorts(ServiceSpec spec, View view) {

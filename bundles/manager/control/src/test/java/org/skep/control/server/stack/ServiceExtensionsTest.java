@@ -166,6 +166,32 @@ class ServiceExtensionsTest {
     }
 
     @Test
+    void nextDeployAddsThePortsOfALabelThatWasSetWithoutItsPlugin() {
+        ServiceOption scrape = ServiceOption.value("scrape", "PORT", "Port of the metrics");
+        ServiceSpec.Builder spec = routed("web", "a").toBuilder();
+        spec.getAnnotationsBuilder().putLabels(scrape.label(), "9100");
+        Network.Builder ingress = Network.newBuilder().setId("ingress");
+        ingress.getSpecBuilder().setIngress(true).getAnnotationsBuilder().setName("ingress");
+        manager.store.write(tx -> tx.create(ingress.build()));
+        deploy(false, false, spec.build());
+        plugins.add("org.example.scraper", new ServiceExtension() {
+            @Override
+            public List<ServiceOption> options() {
+                return List.of(scrape);
+            }
+
+            @Override
+            public Set<Integer> taskPorts(ServiceDefinition service, ServiceOption option) {
+                return Set.of(9100);
+            }
+        });
+
+        deploy(false, false, spec.build());
+
+        assertThat(TaskPorts.of(services.get("web").getSpec().getAnnotations())).containsExactly(9100);
+    }
+
+    @Test
     void rejectsReservedTcpPorts() {
         PortConfig tcp = ManagerFixture.port(443, PortConfig.PublishMode.HOST);
         ServiceSpec.Builder spec = spec("web").toBuilder();
