@@ -56,7 +56,7 @@ public final class NodeEdits {
             lines.add(successMessage.apply(node));
             new RoleChange(control, changed.getId(), role.role())
                     .await(waitTimeout)
-                    .ifPresent(reason -> lines.add("It is not a " + role + " yet: " + reason));
+                    .ifPresent(reason -> lines.add("It is not a " + role + " yet: the node " + reason));
             return new Outcome.Text(lines);
         });
     }

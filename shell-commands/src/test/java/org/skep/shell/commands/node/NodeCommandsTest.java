@@ -179,7 +179,7 @@ class NodeCommandsTest {
         assertThat(CommandRunner.print(CommandRunner.run(new NodePromote(control, Duration.ZERO), session, "host2")))
                 .isEqualTo("""
                         Node host2 promoted to a manager in the swarm.
-                        It is not a manager yet: cannot be given a vote yet: it does not answer""");
+                        It is not a manager yet: the node cannot be given a vote yet: it does not answer""");
         assertThat(CommandRunner.print(CommandRunner.run(new NodeInspect(control), session, "--pretty", "host2")))
                 .contains("Message:", "cannot be given a vote yet: it does not answer");
     }
