@@ -45,6 +45,8 @@
     <module>bundles/interfaces/dashboard</module>
     <module>bundles/interfaces/metrics</module>
     <module>bundles/features/plugin-host</module>
+    <module>bundles/features/events</module>
+    <module>bundles/features/logs</module>
     <module>bundles/features/volumes</module>
     <module>bundles/features/images</module>
     <module>bundles/features/jobs</module>
@@ -231,6 +233,16 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.plugin.host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.events</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.logs</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

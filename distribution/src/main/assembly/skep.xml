@@ -123,6 +123,8 @@
         <include>org.skep:org.skep.orchestrator</include>
         <include>org.skep:org.skep.dispatcher</include>
         <include>org.skep:org.skep.plugin.host</include>
+        <include>org.skep:org.skep.events</include>
+        <include>org.skep:org.skep.logs</include>
         <include>org.skep:org.skep.volumes</include>
         <include>org.skep:org.skep.migration</include>
         <include>org.skep:org.skep.images</include>

@@ -44,6 +44,8 @@ class ArchitectureIT {
             Map.entry("org.skep.pki", Set.of("protocol", "api", "store", "rpc")),
             Map.entry("org.skep.control", Set.of("protocol", "api", "store", "files", "pki", "rpc", "template")),
             Map.entry("org.skep.plugin.host", Set.of("protocol", "api", "store", "control", "control.server")),
+            Map.entry("org.skep.events", Set.of("protocol", "api", "store", "rpc", "control", "control.server")),
+            Map.entry("org.skep.logs", Set.of("protocol", "api", "store", "control", "control.server")),
             Map.entry(
                     "org.skep.volumes",
                     Set.of(
@@ -111,6 +113,7 @@ class ArchitectureIT {
                             "shell",
                             "plugins",
                             "images",
+                            "store.backup",
                             "template")));
 
     static Stream<Path> skepBundles() {

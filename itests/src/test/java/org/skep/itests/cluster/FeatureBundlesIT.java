@@ -21,12 +21,22 @@ class FeatureBundlesIT {
 
     /** One command of each bundle. */
     private static final Map<String, String> COMMANDS = Map.of(
-            "org.skep.volumes", "volume snapshots data",
-            "org.skep.plugin.host", "plugin ps org.skep.jobs",
-            "org.skep.migration", "swarm migrate --dry-run",
-            "org.skep.compose.projects", "compose ls",
-            "org.skep.provisioning", "node rm --wipe host2",
-            "org.skep.builds", "stack deploy --build shop -");
+            "org.skep.volumes",
+            "volume snapshots data",
+            "org.skep.plugin.host",
+            "plugin ps org.skep.jobs",
+            "org.skep.logs",
+            "service logs db",
+            "org.skep.events",
+            "events --until 0s",
+            "org.skep.migration",
+            "swarm migrate --dry-run",
+            "org.skep.compose.projects",
+            "compose ls",
+            "org.skep.provisioning",
+            "node rm --wipe host2",
+            "org.skep.builds",
+            "stack deploy --build shop -");
 
     private static final String HELD_RSYNC = "sleep 90077";
 

@@ -17,7 +17,6 @@ import org.skep.api.node.Departure;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.control.Swarm;
-import org.skep.control.backup.Backup;
 import org.skep.node.address.AddressResolver;
 import org.skep.node.address.HostNetworkInfo;
 import org.skep.node.address.ManagerPortCheck;
@@ -34,6 +33,7 @@ import org.skep.pki.NodeKeys;
 import org.skep.store.Consensus;
 import org.skep.store.Proposer;
 import org.skep.store.Store;
+import org.skep.store.backup.Backup;
 
 /**
  * Implements {@link Swarm} for this node. It resumes the node's roles when the daemon starts, and initializes, joins

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.skep.control.Swarm;
-import org.skep.control.backup.Backup;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Config;
@@ -27,6 +26,7 @@ import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.upgrade.Upgrade;
 import org.skep.store.Revisions;
 import org.skep.store.View;
+import org.skep.store.backup.Backup;
 
 /** Restores a swarm from a backup with a manager, a worker and a service that has an outdated task. */
 class NodeRestoreTest extends LocalNodeFixture {

@@ -1,9 +1,9 @@
 package org.skep.control;
 
 import java.util.List;
-import org.skep.control.backup.Backup;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackChange;
+import org.skep.store.backup.Backup;
 
 /** Creates and restores backups of the swarm. */
 public interface Backups {

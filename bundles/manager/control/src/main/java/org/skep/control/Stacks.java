@@ -63,17 +63,12 @@ public record Stacks(LeaderStub api) {
      * @throws org.skep.api.SkepException {@code NO_SUCH_REVISION}
      */
     public List<StackChange> rollback(String stack, OptionalLong revision, Requester by) {
-        return rollback(stack, revision, RollbackStackRequest.newBuilder().setBy(by));
-    }
-
-    /** Dry run: returns the changes that {@link #rollback} would make. */
-    public List<StackChange> rehearseRollback(String stack, OptionalLong revision) {
-        return rollback(stack, revision, RollbackStackRequest.newBuilder().setDryRun(true));
-    }
-
-    private List<StackChange> rollback(String stack, OptionalLong revision, RollbackStackRequest.Builder request) {
-        request.setStack(stack).setRevision(revision.orElse(0));
-        return api.list(leader -> leader.rollbackStack(request.build()), StackChangeList::getChangesList);
+        RollbackStackRequest request = RollbackStackRequest.newBuilder()
+                .setStack(stack)
+                .setRevision(revision.orElse(0))
+                .setBy(by)
+                .build();
+        return api.list(leader -> leader.rollbackStack(request), StackChangeList::getChangesList);
     }
 
     /** Returns the retained revisions of a stack, newest first. */

@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.skep.api.node.Endpoint;
-import org.skep.control.backup.Backup;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeSpec;
+import org.skep.store.backup.Backup;
 
 /** Manages this node's swarm membership. Available on every node, including a node that is not in a swarm. */
 public interface Swarm {

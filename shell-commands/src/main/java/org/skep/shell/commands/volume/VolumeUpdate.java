@@ -1,6 +1,5 @@
 package org.skep.shell.commands.volume;
 
-import org.skep.protocol.Volume;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -14,6 +13,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Names;
+import org.skep.protocol.Volume;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.shell.commands.completion.NodeNames;
@@ -78,6 +78,6 @@ public final class VolumeUpdate implements ShellCommand {
             request.setStartEmpty(true);
         }
         Volume updated = control.leader().call(leader -> leader.updateVolume(request.build()));
-return Outcome.text(Names.of(updated));
+        return Outcome.text(Names.of(updated));
     }
 }

@@ -4,12 +4,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.skep.control.Backups;
-import org.skep.control.backup.Backup;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Node;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.store.ObjectChange;
+import org.skep.store.backup.Backup;
 
 /** Backups of a swarm with one node. */
 public final class FakeBackups implements Backups {

@@ -96,5 +96,7 @@ public final class FakeCluster {
         leader.on(ControlGrpc.getGetManagersMethod(), request -> status);
     }
 
-public String rootCertificate() { return "-----BEGIN CERTIFICATE-----\nroot" + (signer == null ? 1 : 2) + "\n-----END CERTIFICATE-----\n"; }
+    public String rootCertificate() {
+        return "-----BEGIN CERTIFICATE-----\nroot" + (signer == null ? 1 : 2) + "\n-----END CERTIFICATE-----\n";
+    }
 }

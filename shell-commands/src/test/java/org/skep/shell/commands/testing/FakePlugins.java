@@ -81,10 +81,12 @@ public final class FakePlugins implements Plugins, SwarmBundles {
     }
 
     @Override
-public void remove(String name) { throw new UnsupportedOperationException(); }
+    public void remove(String name) {
+        throw new UnsupportedOperationException();
+    }
 
-@Override
-public ExtensionStatus status(String reference) {
+    @Override
+    public ExtensionStatus status(String reference) {
         String owner =
                 statuses.containsKey(reference) ? reference : get(reference).getBundle();
         return statuses.getOrDefault(owner, ExtensionStatus.getDefaultInstance()).toBuilder()

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
 import org.skep.control.Swarm;
-import org.skep.control.backup.Backup;
+import org.skep.store.backup.Backup;
 
 /** A fake swarm membership. By default, the node is the first manager. */
 public final class FakeSwarm implements Swarm {

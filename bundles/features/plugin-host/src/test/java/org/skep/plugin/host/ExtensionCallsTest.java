@@ -23,7 +23,6 @@ import org.skep.api.swarm.Swarm;
 import org.skep.control.LeaderStub;
 import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
-import org.skep.control.backup.Backup;
 import org.skep.control.client.ControlClient;
 import org.skep.control.client.InMemoryManagers;
 import org.skep.control.server.LocalControlFixture;
@@ -38,6 +37,7 @@ import org.skep.protocol.extension.PluginWrite;
 import org.skep.protocol.extension.PurgePluginRequest;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.revision.Requester;
+import org.skep.store.backup.Backup;
 import org.skep.store.testing.ManualLoops;
 
 /** Tests the transactions and settings of plug-ins through a manager that is not the leader. */
@@ -111,10 +111,8 @@ class ExtensionCallsTest {
         swarm.update(tx -> tx.put(NOTES, "a", new Note("mine")));
 
         assertThat(swarm("org.skep.note").view().resources(NOTES)).isEmpty();
-        assertRefused(
-                "FORBIDDEN",
-                "cannot change the resource",
-                () -> control.leader().call(stub -> stub.commitPluginTransaction(PluginTransaction.newBuilder()
+        assertRefused("FORBIDDEN", "cannot change the resource", () -> control.leader()
+                .call(stub -> stub.commitPluginTransaction(PluginTransaction.newBuilder()
                         .setOwner("org.example")
                         .addWrites(PluginWrite.newBuilder().setDelete(OWNER + "/note/a"))
                         .build())));

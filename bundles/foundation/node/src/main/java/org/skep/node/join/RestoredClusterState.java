@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.skep.control.backup.Backup;
 import org.skep.node.lifecycle.ForcedClusterState;
 import org.skep.node.state.NodeRecord;
 import org.skep.protocol.Certificate;
@@ -22,6 +21,7 @@ import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Revisions;
 import org.skep.store.View;
+import org.skep.store.backup.Backup;
 
 /**
  * The objects of a swarm that is restored from a backup. The former managers are demoted. Workers that reconnect keep

@@ -15,7 +15,6 @@ import org.skep.control.Swarm.Addresses;
 import org.skep.control.Swarm.Admission;
 import org.skep.control.Swarm.Creation;
 import org.skep.control.Swarm.Joined;
-import org.skep.control.backup.Backup;
 import org.skep.node.address.AddressResolver;
 import org.skep.node.address.ManagerPortCheck;
 import org.skep.node.lifecycle.LocalRoleController;
@@ -35,6 +34,7 @@ import org.skep.store.Capacity;
 import org.skep.store.Consensus;
 import org.skep.store.Kind;
 import org.skep.store.Store;
+import org.skep.store.backup.Backup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

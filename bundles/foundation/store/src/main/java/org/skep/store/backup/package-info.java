@@ -1,4 +1,4 @@
-/** Exports and imports the whole state. */
+/** Backups of the whole state, and their file format. */
 @Version("0.1.0")
 @Export(attribute = "x-internal:=true")
 package org.skep.store.backup;

@@ -10,7 +10,6 @@ import org.skep.api.SkepException;
 import org.skep.control.Backups;
 import org.skep.control.Clusters;
 import org.skep.control.LeaderStub;
-import org.skep.control.backup.Backup;
 import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.control.RestoreObjectsRequest;
 import org.skep.protocol.control.StackChangeList;
@@ -18,6 +17,7 @@ import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.store.ObjectChange.ObjectCase;
+import org.skep.store.backup.Backup;
 import org.skep.store.backup.Inventory;
 
 /** Implements {@link Backups} with calls to the leader. */

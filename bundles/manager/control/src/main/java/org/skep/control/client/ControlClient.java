@@ -26,7 +26,7 @@ import org.skep.control.Upgrades;
 import org.skep.control.access.Principal;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.control.server.endpoint.LocalControl;
-import org.skep.control.server.event.ExecEvents;
+import org.skep.control.server.exec.ExecEvents;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.Secret;

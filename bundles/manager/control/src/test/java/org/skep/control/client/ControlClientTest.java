@@ -8,35 +8,26 @@ import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.node.ManagerStart;
-import org.skep.control.Logs;
 import org.skep.control.ServiceChanges;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Node;
-import org.skep.protocol.NodeStatus;
 import org.skep.protocol.ReplicatedService;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.Task;
-import org.skep.protocol.TaskState;
-import org.skep.protocol.TaskStatus;
 import org.skep.protocol.control.Managers;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.rpc.RemoteErrors;
@@ -326,7 +317,10 @@ class ControlClientTest {
                 ScriptedInterceptor.refusing(SkepException.state("OUTCOME_UNKNOWN", "this manager lost the lead", ""));
         a.serve(unsure);
 
-        assertRefused("OUTCOME_UNKNOWN", "check with \"volume ls\"", () -> { b.control.volumes().remove("v"); return null; });
+        assertRefused("OUTCOME_UNKNOWN", "check with \"volume ls\"", () -> {
+            b.control.volumes().remove("v");
+            return null;
+        });
         assertThat(unsure.asked).hasSize(1);
     }
 
@@ -442,88 +436,11 @@ class ControlClientTest {
     }
 
     @Test
-    void logReaderCanBeInterruptedWithoutLeader() throws Exception {
-        managers.setKnownLeader("b", Optional.empty());
-        CompletableFuture<Throwable> failure = new CompletableFuture<>();
-        Thread reader = new Thread(() -> {
-            try {
-                b.control.logs().read("web", new Logs.Query(true, -1, Instant.MIN), line -> {}, warning -> {});
-            } catch (InterruptedException | RuntimeException e) {
-                failure.complete(e);
-            }
+    void eventsNameTheirStoppedBundle() {
+        assertRefused("BUNDLE_STOPPED", "bundle start org.skep.events", () -> {
+            b.control.events().follow(Optional.empty(), Optional.empty(), event -> {});
+            return null;
         });
-        reader.start();
-
-        reader.interrupt();
-
-        assertThat(failure.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isInstanceOf(InterruptedException.class);
-    }
-
-    private List<String> warnings(Logs.Query query, Queue<String> read) throws InterruptedException {
-        List<String> warnings = new ArrayList<>();
-        b.control.logs().read("web", query, line -> read.add(line.getData().toStringUtf8()), warnings::add);
-        return warnings;
-    }
-
-    @Test
-    void logsResumeAfterLeaderChange() throws Exception {
-        Service web = b.control.services().create(spec("web"), ANN);
-        managers.store()
-                .write(tx -> tx.update(tx.nodes().get("b").orElseThrow().toBuilder()
-                        .setStatus(NodeStatus.newBuilder().setState(NodeStatus.State.DOWN))
-                        .build()));
-        managers.store()
-                .write(tx -> tx.create(Task.newBuilder()
-                        .setId("t")
-                        .setServiceId(web.getId())
-                        .setNodeId("b")
-                        .setStatus(TaskStatus.newBuilder().setState(TaskState.RUNNING))
-                        .build()));
-        FakeLogBroker first = new FakeLogBroker();
-        FakeLogBroker second = new FakeLogBroker();
-        a.local.broker(first);
-        c.local.broker(second);
-        LinkedBlockingQueue<String> read = new LinkedBlockingQueue<>();
-        CompletableFuture<List<String>> reading = async(() -> warnings(new Logs.Query(true, -1, Instant.MIN), read));
-        first.publish(1, "one");
-        first.publish(2, "two");
-        assertThat(read.poll(60, TimeUnit.SECONDS)).isEqualTo("one");
-        assertThat(read.poll(60, TimeUnit.SECONDS)).isEqualTo("two");
-
-        a.die();
-        managers.electLeader("c");
-        second.publish(1, "one");
-        second.publish(2, "two");
-        second.publish(3, "three");
-
-        assertThat(read.poll(60, TimeUnit.SECONDS)).isEqualTo("three");
-        second.end(List.of("node a is not connected"));
-        assertThat(get(reading))
-                .as("both leaders send the warning, and the reader receives it once")
-                .containsExactly("node host-b (b) is down: its logs are missing", "node a is not connected");
-        assertThat(read).isEmpty();
-    }
-
-    @Test
-    void logsResumeWhenBrokerStopsWithLeadership() throws Exception {
-        b.control.services().create(spec("web"), ANN);
-        FakeLogBroker first = new FakeLogBroker();
-        FakeLogBroker second = new FakeLogBroker();
-        a.local.broker(first);
-        c.local.broker(second);
-        LinkedBlockingQueue<String> read = new LinkedBlockingQueue<>();
-        CompletableFuture<List<String>> reading = async(() -> warnings(new Logs.Query(false, 5, Instant.MIN), read));
-        first.publish(1, "one");
-
-        managers.setKnownLeader("a", Optional.of("c"));
-        first.end(List.of("this manager no longer leads"));
-        managers.electLeader("c");
-        second.publish(1, "one");
-        second.publish(2, "two");
-        second.end(List.of());
-
-        assertThat(get(reading)).isEmpty();
-        assertThat(read).containsExactly("one", "two");
     }
 
     @Test

@@ -82,11 +82,7 @@ public final class InMemoryManagers implements AutoCloseable {
             leaders.unbindConsensus(consensus);
         }
 
-        void retire() {
-            server.retire();
-        }
-
-        void die() {
+        public void die() {
             server.die();
         }
 
@@ -116,7 +112,7 @@ public final class InMemoryManagers implements AutoCloseable {
     }
 
     /** @param leaderTimeout how long calls wait for a leader */
-    InMemoryManagers(Duration leaderTimeout, String... ids) {
+    public InMemoryManagers(Duration leaderTimeout, String... ids) {
         this.leaderTimeout = leaderTimeout;
         List<String> names = List.of(ids);
         store.write(tx -> tx.create(Cluster.newBuilder()
@@ -162,7 +158,7 @@ public final class InMemoryManagers implements AutoCloseable {
     }
 
     /** Sets the leader according to one manager. */
-    void setKnownLeader(String id, Optional<String> leader) {
+    public void setKnownLeader(String id, Optional<String> leader) {
         ManagerNode one = get(id);
         if (leader.filter(id::equals).isPresent()) {
             one.local.becomeLeader();

@@ -42,18 +42,14 @@ final class InProcessManagerServer implements AutoCloseable {
         server.shutdownNow();
     }
 
-    /** Simulates a demotion. */
-    void retire() {
+    @Override
+    public void close() {
         try {
             service.close();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
-    }
 
-    @Override
-    public void close() {
-        retire();
         channel.shutdownNow();
         server.shutdownNow();
     }

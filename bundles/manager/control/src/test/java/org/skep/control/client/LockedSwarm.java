@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.skep.control.Swarm;
-import org.skep.control.backup.Backup;
+import org.skep.store.backup.Backup;
 
 /** A node whose keys are locked. */
 final class LockedSwarm implements Swarm {

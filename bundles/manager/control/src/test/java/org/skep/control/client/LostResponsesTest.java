@@ -89,8 +89,12 @@ class LostResponsesTest {
                         .setAnnotations(NAME)
                         .setData(DATA)
                         .build()));
-        Network network = interrupted(progress, () -> caller.leader().call(leader -> leader.createNetwork(NetworkSpec.newBuilder().setAnnotations(NAME).build())));
-        Volume volume = interrupted(progress, () -> caller.leader().call(leader -> leader.createVolume(VolumeSpec.newBuilder().setAnnotations(NAME).build())));
+        Network network = interrupted(progress, () -> caller.leader()
+                .call(leader -> leader.createNetwork(
+                        NetworkSpec.newBuilder().setAnnotations(NAME).build())));
+        Volume volume = interrupted(progress, () -> caller.leader()
+                .call(leader -> leader.createVolume(
+                        VolumeSpec.newBuilder().setAnnotations(NAME).build())));
         managers.store()
                 .write(tx -> tx.create(Node.newBuilder()
                         .setId("worker")

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Backups;
 import org.skep.control.Control;
-import org.skep.control.backup.Backup;
-import org.skep.control.backup.BackupFile;
-import org.skep.control.backup.Passphrase;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.store.ObjectChange;
+import org.skep.store.backup.Backup;
+import org.skep.store.backup.BackupFile;
+import org.skep.store.backup.Passphrase;
 import org.skep.store.testing.ManualLoops;
 
 /** A manager that keeps its two newest backups, one a day. */

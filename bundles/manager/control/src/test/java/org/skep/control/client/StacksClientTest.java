@@ -4,20 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.control.testing.Users.ANN;
 
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.control.LeaderStub;
-import org.skep.control.Logs;
 import org.skep.control.Stacks;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.control.RollbackStackRequest;
 import org.skep.protocol.control.StackChangeList;
 import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.stack.StackChange;
@@ -60,7 +57,13 @@ class StacksClientTest {
         assertThat(actions(stacks.deploy("shop", shop(1), false, ANN))).containsExactly(Action.CREATE);
         assertThat(actions(stacks.deploy("shop", shop(1), true, ANN))).containsExactly(Action.NONE);
         assertThat(actions(stacks.deploy("shop", shop(2), false, ANN))).containsExactly(Action.UPDATE);
-        assertThat(actions(stacks.rehearseRollback("shop", OptionalLong.of(1)))).containsExactly(Action.UPDATE);
+        RollbackStackRequest dryRun = RollbackStackRequest.newBuilder()
+                .setStack("shop")
+                .setRevision(1)
+                .setDryRun(true)
+                .build();
+        assertThat(actions(stacks.api().list(leader -> leader.rollbackStack(dryRun), StackChangeList::getChangesList)))
+                .containsExactly(Action.UPDATE);
         assertThat(actions(stacks.rollback("shop", OptionalLong.empty(), ANN))).containsExactly(Action.UPDATE);
         assertThat(stacks.history("shop")).extracting(StackRevision::getNumber).containsExactly(3L, 2L, 1L);
         assertThat(actions(stacks.api()
@@ -71,39 +74,5 @@ class StacksClientTest {
         assertThatThrownBy(() -> stacks.history("shop"))
                 .isInstanceOf(SkepException.class)
                 .hasMessage("no such stack: shop");
-    }
-
-    @Test
-    void readsTheLogsOfAllItsServices() throws InterruptedException {
-        FakeLogBroker broker = new FakeLogBroker();
-        managers.get("a").local.broker(broker);
-        managers.get("a").control.stacks().deploy("shop", shop(1), false, ANN);
-        List<String> lines = new ArrayList<>();
-        Thread speaker = new Thread(() -> {
-            try {
-                broker.publish(1, "hello");
-                broker.end(List.of());
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        });
-        speaker.start();
-
-        managers.get("b")
-                .control
-                .logs()
-                .read(
-                        Logs.STACK + "shop",
-                        new Logs.Query(false, -1, Instant.MIN),
-                        line -> lines.add(line.getData().toStringUtf8()),
-                        warning -> {});
-
-        speaker.join();
-        assertThat(lines).containsExactly("hello");
-        assertThatThrownBy(() -> managers.get("b")
-                        .control
-                        .logs()
-                        .read(Logs.STACK + "shelf", new Logs.Query(false, -1, Instant.MIN), line -> {}, warning -> {}))
-                .hasMessage("no such stack: shelf");
     }
 }

@@ -5,14 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.control.Events.Event;
 import org.skep.control.TaskAccess;
+import org.skep.control.server.LocalEvents;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Service;
@@ -50,6 +53,7 @@ class TaskAccessClientTest {
     private final InMemoryManagers managers = new InMemoryManagers("a", "b", "c");
     private final FakeNodes nodes = new FakeNodes();
     private final User user = new User();
+    private final List<Event> events = new CopyOnWriteArrayList<>();
 
     /** The console of a user who runs a command. */
     private static final class User implements TaskAccess.Console {
@@ -95,6 +99,18 @@ class TaskAccessClientTest {
     void start() {
         managers.electLeader("a");
         managers.get("a").local.broker(nodes);
+        managers.get("a").local.taskAccess().bindEvents(new LocalEvents() {
+            @Override
+            public void publish(Function<Instant, Event> event) {
+                events.add(event.apply(Instant.EPOCH));
+            }
+
+            @Override
+            public void follow(
+                    Optional<Instant> since, Optional<Instant> until, boolean includeTasks, Consumer<Event> sink) {
+                throw new UnsupportedOperationException();
+            }
+        });
         managers.store()
                 .write(tx -> tx.create(Service.newBuilder()
                         .setId("s")
@@ -156,8 +172,8 @@ class TaskAccessClientTest {
         assertThat(status.get(60, TimeUnit.SECONDS)).isEqualTo(42);
         assertThat(user.read).containsExactly("out", "err");
         asked.over().get(60, TimeUnit.SECONDS);
-        assertThat(events()).extracting(Event::action).containsSequence("exec_start", "exec_end");
-        assertThat(events().get(events().size() - 1).attributes())
+        assertThat(events).extracting(Event::action).containsSequence("exec_start", "exec_end");
+        assertThat(events.get(events.size() - 1).attributes())
                 .containsEntry("name", "web.1.t1")
                 .containsEntry("node", "c")
                 .containsEntry("command", "ls -l API_KEY=***")
@@ -301,15 +317,6 @@ class TaskAccessClientTest {
                 throw new IllegalStateException(e);
             }
         });
-    }
-
-    private List<Event> events() throws InterruptedException {
-        List<Event> events = new ArrayList<>();
-        managers.get("a")
-                .control
-                .events()
-                .follow(Optional.of(Instant.EPOCH), Optional.of(Instant.now().plusMillis(1)), events::add);
-        return events;
     }
 
     private static ExecInput input(String text) {

@@ -12,9 +12,7 @@ import org.skep.control.server.cluster.RegistryOperations;
 import org.skep.control.server.cluster.UpgradeOperations;
 import org.skep.control.server.cluster.UserOperations;
 import org.skep.control.server.endpoint.LocalControl;
-import org.skep.control.server.event.EventRecorder;
 import org.skep.control.server.exec.TaskAccessOperations;
-import org.skep.control.server.log.LogOperations;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.node.NodeOperations;
 import org.skep.control.server.secret.ContentService;
@@ -25,7 +23,6 @@ import org.skep.control.server.service.ServiceWatches;
 import org.skep.control.server.service.TaskOperations;
 import org.skep.control.server.stack.StackOperations;
 import org.skep.control.server.volume.VolumeOperations;
-import org.skep.protocol.session.LogBroker;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Consensus;
 import org.skep.store.Proposer;
@@ -39,15 +36,13 @@ public final class LocalControlFixture {
     private final ManagerStore access = new ManagerStore(TIMEOUT);
     private final Proposer proposer = entry -> null;
     private final ServiceWatches changes = new ServiceWatches(access);
-    private final LogOperations logs = new LogOperations(access, Duration.ZERO);
-    private final EventRecorder events = new EventRecorder(access);
-    private final TaskAccessOperations taskAccess = new TaskAccessOperations(access, events, TIMEOUT);
+    private final TaskAccessOperations taskAccess = new TaskAccessOperations(access, TIMEOUT);
     private final ManagerDriverRegistry drivers = new ManagerDriverRegistry();
     private final PluginOperations plugins = new PluginOperations(access);
     private final UpgradeOperations upgrades = new UpgradeOperations(access);
     private final MethodDispatcher methods = new MethodDispatcher(access);
-    private final LocalControl control = new LocalControl(
-            methods, changes, plugins, upgrades, new ImageOperations(access), logs, taskAccess, events, access);
+    private final LocalControl control =
+            new LocalControl(methods, changes, plugins, upgrades, new ImageOperations(access), taskAccess, access);
 
     public LocalControlFixture(SwarmMembership membership, Store store, Consensus consensus) {
         access.bindMembership(membership);
@@ -56,8 +51,6 @@ public final class LocalControlFixture {
         drivers.bindVolume(new ValidatingVolumeDriver(), Map.of("skep.driver", "local"));
         drivers.bindNetwork(new ValidatingNetworkDriver(), Map.of("skep.driver", "bridge"));
         changes.bindStore(store);
-        events.bindStore(store);
-        events.bindConsensus(consensus);
         PlacementStrategyRegistry strategies = new PlacementStrategyRegistry();
         NetworkOperations networks = new NetworkOperations(access, drivers);
         VolumeOperations volumes = new VolumeOperations(access, drivers);
@@ -76,7 +69,6 @@ public final class LocalControlFixture {
                         taskAccess,
                         new ClusterOperations(access),
                         new RebalanceOperations(access),
-                        events,
                         new BackupOperations(access, networks, volumes, strategies, drivers),
                         new UserOperations(access))
                 .forEach(methods::bindProvider);
@@ -114,9 +106,5 @@ public final class LocalControlFixture {
 
     public void broker(NodeRequestBroker broker) {
         access.bindBroker(broker);
-    }
-
-    public void broker(LogBroker broker) {
-        logs.bindBroker(broker);
     }
 }

@@ -150,7 +150,7 @@ public record VolumeEndpoints(
         if (managerCheck.isManager()) {
             try {
                 VolumeSpec spec = withGeneratedName(VolumeTree.spec(json), engineVolume);
-Volume volume = control.leader().call(leader -> leader.createVolume(spec));
+                Volume volume = control.leader().call(leader -> leader.createVolume(spec));
                 call.respond(201, engineVolume.orElseGet(() -> VolumeTree.of(volume)));
                 return;
             } catch (SkepException e) {

@@ -5,7 +5,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.stub.ServerCallStreamObserver;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -14,9 +13,7 @@ import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.exec.ExecSessions;
-import org.skep.control.server.log.LogStreams;
 import org.skep.protocol.control.ControlGrpc;
-import org.skep.protocol.control.ReadLogsMessage;
 
 /**
  * The gRPC service of the Control API. It never forwards a call: a manager that is not the leader rejects the call with
@@ -27,20 +24,17 @@ import org.skep.protocol.control.ReadLogsMessage;
 public final class ControlGrpcService implements BindableService {
 
     private final LocalControl control;
-    private final LogStreams logs;
     private final ExecSessions execs;
 
     @Activate
     public ControlGrpcService(@Reference LocalControl control) {
         this.control = control;
-        this.logs = new LogStreams(control.logs());
         this.execs = new ExecSessions(control.taskAccess());
     }
 
-    /** Stops all log streams and exec sessions, and waits for them. */
+    /** Stops all exec sessions, and waits for them. */
     @Deactivate
     public void close() throws InterruptedException {
-        logs.close();
         execs.close();
     }
 
@@ -48,9 +42,6 @@ public final class ControlGrpcService implements BindableService {
     public ServerServiceDefinition bindService() {
         MethodBindings methods = new MethodBindings();
 
-        methods.addServerStream(
-                ControlGrpc.getReadLogsMethod(),
-                (request, responses) -> logs.start(request, (ServerCallStreamObserver<ReadLogsMessage>) responses));
         methods.addBidiStream(ControlGrpc.getExecMethod(), execs::begin);
         ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(ControlGrpc.getServiceDescriptor());
         ControlGrpc.getServiceDescriptor().getMethods().forEach(method -> service.addMethod(define(method, methods)));

@@ -5,21 +5,26 @@ import java.util.function.BooleanSupplier;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.control.Control.Copy;
+import org.skep.control.Events;
 import org.skep.control.HostAccessGuard;
 import org.skep.control.LocalTasks;
 import org.skep.control.access.Principal;
 import org.skep.control.server.FeatureLevelCheck;
+import org.skep.control.server.LocalEvents;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodDispatcher;
 import org.skep.control.server.authz.HostAccessPolicy;
 import org.skep.control.server.cluster.ImageOperations;
 import org.skep.control.server.cluster.PluginOperations;
 import org.skep.control.server.cluster.UpgradeOperations;
-import org.skep.control.server.event.EventRecorder;
 import org.skep.control.server.exec.TaskAccessOperations;
-import org.skep.control.server.log.LogOperations;
 import org.skep.control.server.service.ServiceWatches;
+import org.skep.control.support.DynamicReference;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Task;
 import org.skep.store.Store;
@@ -33,9 +38,8 @@ public final class LocalControl {
     private final PluginOperations plugins;
     private final UpgradeOperations upgrades;
     private final ImageOperations images;
-    private final LogOperations logs;
     private final TaskAccessOperations taskAccess;
-    private final EventRecorder events;
+    private final DynamicReference<LocalEvents> events = new DynamicReference<>(() -> {});
     private final ManagerStore store;
 
     @Activate
@@ -45,27 +49,28 @@ public final class LocalControl {
             @Reference PluginOperations plugins,
             @Reference UpgradeOperations upgrades,
             @Reference ImageOperations images,
-            @Reference LogOperations logs,
             @Reference TaskAccessOperations taskAccess,
-            @Reference EventRecorder events,
             @Reference ManagerStore store) {
         this.methods = methods;
         this.changes = changes;
         this.plugins = plugins;
         this.upgrades = upgrades;
         this.images = images;
-        this.logs = logs;
         this.taskAccess = taskAccess;
-        this.events = events;
         this.store = store;
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    public void bindEvents(LocalEvents service) {
+        events.bind(service);
+    }
+
+    void unbindEvents(LocalEvents service) {
+        events.unbind(service);
     }
 
     MethodDispatcher methods() {
         return methods;
-    }
-
-    LogOperations logs() {
-        return logs;
     }
 
     TaskAccessOperations taskAccess() {
@@ -88,8 +93,12 @@ public final class LocalControl {
         return images;
     }
 
-    public EventRecorder events() {
-        return events;
+    public Events events() {
+        return events.get()
+                .orElseThrow(() -> SkepException.state(
+                        ErrorCodes.BUNDLE_STOPPED,
+                        "cannot read events: the bundle org.skep.events is stopped on this manager",
+                        "run \"bundle start org.skep.events\""));
     }
 
     /** Rejects a request that uses a feature that some manager does not support. */

@@ -10,20 +10,22 @@ import java.util.OptionalInt;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.SkepException;
 import org.skep.control.TaskAccess;
 import org.skep.control.access.Permission;
 import org.skep.control.server.ControlMethods;
+import org.skep.control.server.LocalEvents;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeFanOut;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.authz.HostAccessPolicy;
-import org.skep.control.server.event.EventRecorder;
-import org.skep.control.server.event.ExecEvents;
 import org.skep.control.server.network.NetworkConnectivityCheck;
 import org.skep.control.server.service.TaskOperations;
 import org.skep.control.server.service.TaskOrder;
+import org.skep.control.support.DynamicReference;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
@@ -59,18 +61,26 @@ public final class TaskAccessOperations implements ControlMethods {
     private static final Logger LOG = LoggerFactory.getLogger(TaskAccessOperations.class);
 
     private final ManagerStore store;
-    private final EventRecorder events;
+    private final DynamicReference<LocalEvents> events = new DynamicReference<>(() -> {});
     private final Duration usageTimeout;
 
     @Activate
-    public TaskAccessOperations(@Reference ManagerStore store, @Reference EventRecorder events) {
-        this(store, events, USAGE_TIMEOUT);
+    public TaskAccessOperations(@Reference ManagerStore store) {
+        this(store, USAGE_TIMEOUT);
     }
 
-    public TaskAccessOperations(ManagerStore store, EventRecorder events, Duration usageTimeout) {
+    public TaskAccessOperations(ManagerStore store, Duration usageTimeout) {
         this.store = store;
-        this.events = events;
         this.usageTimeout = usageTimeout;
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    public void bindEvents(LocalEvents service) {
+        events.bind(service);
+    }
+
+    void unbindEvents(LocalEvents service) {
+        events.unbind(service);
     }
 
     @Override
@@ -109,7 +119,7 @@ public final class TaskAccessOperations implements ControlMethods {
                         ReachRequest.newBuilder().setExec(command).build(),
                         responses);
         ExecEvents execEvents = new ExecEvents(task, command, by);
-        events.publish(execEvents::started);
+        events.get().ifPresent(log -> log.publish(execEvents::started));
         OptionalInt status = OptionalInt.empty();
         try {
             console.begin(
@@ -122,7 +132,7 @@ public final class TaskAccessOperations implements ControlMethods {
             nodeRequests.end();
             responses.close();
             OptionalInt finalStatus = status;
-            events.publish(now -> execEvents.ended(now, finalStatus));
+            events.get().ifPresent(log -> log.publish(now -> execEvents.ended(now, finalStatus)));
         }
     }
 

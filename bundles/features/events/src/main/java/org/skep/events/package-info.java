@@ -1,0 +1,2 @@
+/** Records changes to the swarm's objects as events. */
+package org.skep.events;

@@ -1,0 +1,197 @@
+package org.skep.store.backup;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import org.skep.api.SkepException;
+import org.skep.api.util.Sha256;
+import org.skep.protocol.Cluster;
+import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Times;
+import org.skep.protocol.store.BackupHeader;
+import org.skep.protocol.store.ObjectChange;
+
+/**
+ * Encrypts and decrypts backup files with a passphrase. Numbers are big-endian. The columns are offset and length:
+ * <pre>
+ *  0   8  SKEPBKUP
+ *  8   1  format version: 1
+ *  9   4  iterations of PBKDF2 with HMAC-SHA-512, which derives the 256-bit key
+ * 13  16  salt
+ * 29  12  nonce
+ * 41      AES-256-GCM of the content, with the header as associated data and a 16-byte tag
+ *     32  SHA-256 of all preceding bytes, which distinguishes damage from a wrong passphrase
+ * </pre>
+ * The content is gzip-compressed: a {@code BackupHeader} and one {@code ObjectChange} per object, all length-delimited.
+ */
+public final class BackupFile {
+
+    /** The maximum file size in bytes. The daemon holds the whole file in memory. */
+    public static final int LARGEST = 64 << 20;
+
+    private static final byte[] MAGIC = "SKEPBKUP".getBytes(StandardCharsets.US_ASCII);
+    private static final byte FORMAT_VERSION = 1;
+    private static final int ITERATIONS = 210_000;
+    private static final int MAX_ITERATIONS = 10_000_000;
+    private static final int SALT_BYTES = 16;
+    private static final int NONCE_BYTES = 12;
+    private static final int HEADER_BYTES = MAGIC.length + 1 + Integer.BYTES + SALT_BYTES + NONCE_BYTES;
+    private static final int TAG_BITS = 128;
+    private static final int DIGEST_BYTES = 32;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private BackupFile() {}
+
+    /** Returns the content of an encrypted backup file. */
+    public static byte[] seal(Backup backup, Passphrase passphrase) {
+        byte[] salt = random(SALT_BYTES);
+        byte[] nonce = random(NONCE_BYTES);
+        byte[] header = ByteBuffer.allocate(HEADER_BYTES)
+                .put(MAGIC)
+                .put(FORMAT_VERSION)
+                .putInt(ITERATIONS)
+                .put(salt)
+                .put(nonce)
+                .array();
+        try {
+            Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+            cipher.init(Cipher.ENCRYPT_MODE, passphrase.key(salt, ITERATIONS), new GCMParameterSpec(TAG_BITS, nonce));
+            cipher.updateAAD(header);
+            byte[] ciphertext = cipher.doFinal(serialize(backup));
+            if (ciphertext.length > LARGEST - HEADER_BYTES - DIGEST_BYTES) {
+                throw SkepException.resource(
+                        "TOO_LARGE",
+                        "the backup would have " + ciphertext.length + " bytes; at most " + LARGEST
+                                + " can be restored",
+                        "",
+                        null);
+            }
+            ByteBuffer file = ByteBuffer.allocate(HEADER_BYTES + ciphertext.length + DIGEST_BYTES);
+            file.put(header).put(ciphertext);
+            return file.put(digest(file.array())).array();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * @param name the file name, for error messages
+     * @throws SkepException {@code NOT_A_BACKUP}, {@code BACKUP_TOO_NEW}, {@code BACKUP_DAMAGED} or
+     *     {@code WRONG_PASSPHRASE}
+     */
+    public static Backup open(String name, byte[] file, Passphrase passphrase) {
+        if (file.length < MAGIC.length || !Arrays.equals(file, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+            throw SkepException.user(
+                    "NOT_A_BACKUP", name + " is not a swarm backup", "create a backup with \"swarm backup\"");
+        }
+        if (file.length > MAGIC.length && file[MAGIC.length] > FORMAT_VERSION) {
+            throw tooNew(name);
+        }
+        int digestOffset = file.length - DIGEST_BYTES;
+        if (digestOffset < HEADER_BYTES + TAG_BITS / Byte.SIZE
+                || !MessageDigest.isEqual(digest(file), Arrays.copyOfRange(file, digestOffset, file.length))) {
+            throw damaged(name);
+        }
+        ByteBuffer header = ByteBuffer.wrap(file, MAGIC.length + 1, HEADER_BYTES - MAGIC.length - 1);
+        int iterations = header.getInt();
+        byte[] salt = new byte[SALT_BYTES];
+        byte[] nonce = new byte[NONCE_BYTES];
+        header.get(salt).get(nonce);
+        if (iterations < 1 || iterations > MAX_ITERATIONS) {
+            throw damaged(name);
+        }
+        try {
+            Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+            cipher.init(Cipher.DECRYPT_MODE, passphrase.key(salt, iterations), new GCMParameterSpec(TAG_BITS, nonce));
+            cipher.updateAAD(file, 0, HEADER_BYTES);
+            Backup backup = deserialize(cipher.doFinal(file, HEADER_BYTES, digestOffset - HEADER_BYTES));
+            // Reject a backup with a newer feature level. A swarm's feature level never decreases, so no node of this
+            // Skep version could become a manager of the restored swarm.
+            if (backup.objects()
+                    .cluster()
+                    .filter(BackupFile::hasNewerFeatureLevel)
+                    .isPresent()) {
+                throw tooNew(name);
+            }
+            return backup;
+        } catch (AEADBadTagException e) {
+            throw SkepException.user("WRONG_PASSPHRASE", "wrong passphrase for " + name, "");
+        } catch (GeneralSecurityException | IOException e) {
+            throw damaged(name);
+        } catch (IllegalArgumentException e) {
+            throw tooNew(name);
+        }
+    }
+
+    private static boolean hasNewerFeatureLevel(Cluster cluster) {
+        return cluster.getFeatureLevel() > FeatureLevel.KNOWN;
+    }
+
+    private static byte[] serialize(Backup backup) {
+        List<ObjectChange> objects = Inventory.of(backup.objects()).toList();
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(content)) {
+            BackupHeader.newBuilder()
+                    .setMadeAt(Times.timestamp(backup.madeAt()))
+                    .setMadeBy(backup.madeBy())
+                    .setVersion(backup.version())
+                    .setObjects(objects.size())
+                    .build()
+                    .writeDelimitedTo(out);
+            for (ObjectChange object : objects) {
+                object.writeDelimitedTo(out);
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+        return content.toByteArray();
+    }
+
+    private static Backup deserialize(byte[] content) throws IOException {
+        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(content))) {
+            BackupHeader header = BackupHeader.parseDelimitedFrom(in);
+            List<ObjectChange> objects = new ArrayList<>();
+            for (long i = 0; i < header.getObjects(); i++) {
+                objects.add(Inventory.compact(ObjectChange.parseDelimitedFrom(in)));
+            }
+            return Backup.of(Times.instant(header.getMadeAt()), header.getMadeBy(), header.getVersion(), objects);
+        }
+    }
+
+    private static SkepException tooNew(String name) {
+        return SkepException.user(
+                "BACKUP_TOO_NEW", name + " was made by a later version of Skep", "open it with that version");
+    }
+
+    private static SkepException damaged(String name) {
+        return SkepException.user("BACKUP_DAMAGED", name + " is damaged or incomplete", "use another backup");
+    }
+
+    private static byte[] random(int length) {
+        byte[] bytes = new byte[length];
+        RANDOM.nextBytes(bytes);
+        return bytes;
+    }
+
+    /** Hashes the file, except for the last bytes, which hold the digest. */
+    private static byte[] digest(byte[] file) {
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(file, 0, file.length - DIGEST_BYTES);
+        return digest.digest();
+    }
+}

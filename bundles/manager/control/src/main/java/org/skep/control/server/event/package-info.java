@@ -1,2 +1,0 @@
-/** Records changes to the swarm's objects as events. */
-package org.skep.control.server.event;

@@ -1,2 +1,0 @@
-/** Merges task logs from all nodes and streams them to clients. */
-package org.skep.control.server.log;
