@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.skep.api.SkepException;
 import org.skep.api.command.StillRunning;
 
 /** Reads a state repeatedly until the state is final or a deadline has passed. Use an instance for one wait. */
@@ -74,6 +75,12 @@ public final class WaitLoop<T> {
             }
         } catch (InterruptedException e) {
             throw detachedMessage.isEmpty() ? e : new StillRunning(detachedMessage);
+        } catch (SkepException e) {
+            // The interrupt arrived during a call to the leader.
+            if (!detachedMessage.isEmpty() && Thread.interrupted()) {
+                throw new StillRunning(detachedMessage);
+            }
+            throw e;
         }
     }
 }

@@ -24,6 +24,8 @@ import org.skep.protocol.NodeTLSInfo;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.TaskList;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.shell.budget.ResponseBudget;
@@ -270,7 +272,10 @@ class NodeCommandsTest {
     @Test
     void drainContinuesAfterInterrupt() {
         addTasks();
-        Thread.currentThread().interrupt();
+        control.leader.on(ControlGrpc.getListTasksOnNodeMethod(), request -> {
+            Thread.currentThread().interrupt();
+            return TaskList.newBuilder().addAllTasks(control.tasks).build();
+        });
         NodeDrain command = new NodeDrain(control);
         CommandRunner.commandLine(command).parseArgs("--wait", "host1");
         assertThatThrownBy(() -> command.run(session))

@@ -83,7 +83,12 @@ class SwarmRebalanceTest {
                 .build();
         control.tasks.replaceAll(task -> task == first ? moving : task);
         control.tasks.add(there);
-        Thread.currentThread().interrupt();
+        control.leader.tasks(() -> {
+            if (!session.stderr().isEmpty()) {
+                Thread.currentThread().interrupt();
+            }
+            return control.tasks;
+        });
         assertThatThrownBy(this::run).hasCauseInstanceOf(StillRunning.class);
         assertThat(session.stderr())
                 .contains("0 out of 2")

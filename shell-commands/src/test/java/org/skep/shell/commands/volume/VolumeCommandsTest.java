@@ -17,7 +17,9 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.UpdateVolumeRequest;
+import org.skep.protocol.control.VolumeRemoval;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
@@ -189,15 +191,18 @@ class VolumeCommandsTest {
 
     @Test
     void pruneStopsOnInterrupt() {
-        for (String name : List.of("broken", "last")) {
+        for (String name : List.of("first", "last")) {
             CommandRunner.run(new VolumeCreate(control), session, name);
         }
-        control.brokenVolumes.add("broken");
-        Thread.currentThread().interrupt();
+        control.leader.on(ControlGrpc.getRemoveVolumeMethod(), request -> {
+            control.volumeRemovals.add(request);
+            Thread.currentThread().interrupt();
+            return VolumeRemoval.getDefaultInstance();
+        });
         Outcome outcome = CommandRunner.run(new VolumePrune(control), session, "-af");
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(CommandRunner.print(outcome)).isEqualTo("Error: the disk is broken");
-        assertThat(control.volumes().list()).hasSize(2);
+        assertThat(CommandRunner.print(outcome)).startsWith("Error: interrupted while waiting for the leader");
+        assertThat(control.volumeRemovals).hasSize(1);
     }
 
     @Test
