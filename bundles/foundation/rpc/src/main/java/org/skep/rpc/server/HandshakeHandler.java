@@ -158,6 +158,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             innermost = innermost.getCause();
         }
         String message = String.valueOf(failure.getMessage());
+        // BoringSSL sends this alert for any certificate that its trust manager rejects.
+        if (message.contains("TLSV1_ALERT_INTERNAL_ERROR")) {
+            return "the client ended the handshake, probably because the client does not trust this swarm's CA";
+        }
         String detail = innermost.getMessage();
         return detail == null || message.contains(detail) ? message : message + ": " + detail;
     }
