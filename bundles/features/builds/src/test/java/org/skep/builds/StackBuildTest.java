@@ -25,6 +25,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.PreStartStep;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.StackRevision;
+import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.stack.StackDeploy;
 import org.skep.shell.commands.testing.CommandRunner;
@@ -112,7 +113,7 @@ class StackBuildTest {
     void deployWithoutBuildKeepsTheBuiltImage() {
         deploy("--build shop");
         control.stacks.deployed.getServicesList().forEach(spec -> control.services()
-                .create(spec, null));
+                .create(spec, Requester.getDefaultInstance()));
 
         deploy("shop");
 
@@ -124,7 +125,7 @@ class StackBuildTest {
     @Test
     void deployWithoutBuildGivesTheBuiltImageToANewService() {
         deploy("--build shop");
-        control.services().create(control.stacks.deployed.getServices(0), null);
+        control.services().create(control.stacks.deployed.getServices(0), Requester.getDefaultInstance());
 
         deploy("shop");
 
@@ -148,7 +149,7 @@ class StackBuildTest {
         deploy("--build shop");
         assertThat(deployedStepImages()).containsExactly(BUILT, "busybox", "");
         control.stacks.deployed.getServicesList().forEach(spec -> control.services()
-                .create(spec, null));
+                .create(spec, Requester.getDefaultInstance()));
 
         deploy("shop");
 
@@ -370,7 +371,7 @@ class StackBuildTest {
 
     private void deployWithoutBuildOver(List<ServiceSpec> current) {
         control.services.clear();
-        current.forEach(spec -> control.services().create(spec, null));
+        current.forEach(spec -> control.services().create(spec, Requester.getDefaultInstance()));
         deploy("shop");
     }
 
