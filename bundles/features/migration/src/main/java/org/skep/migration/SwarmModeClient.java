@@ -99,13 +99,24 @@ record SwarmModeClient(EngineTransport transport) {
         update("/services/" + name, change);
     }
 
+    /** Sends an update without changes, after which swarm mode compares the service with its tasks. */
+    void reconcileService(String name) throws InterruptedException {
+        String path = "/services/" + name;
+        JsonValue service = get(path);
+        postUpdate(path, service, copy(service.get("Spec").orElseThrow()));
+    }
+
     /** Skips an update without changes, because every update runs a job again. */
     private void update(String path, Function<JsonValue, Map<String, Object>> change) throws InterruptedException {
         JsonValue object = get(path);
         JsonValue spec = object.get("Spec").orElseThrow();
         Map<String, Object> changed = change.apply(spec);
         if (!changed.equals(copy(spec))) {
-            post(path + "/update?version=" + number(object, "Version.Index"), changed);
+            postUpdate(path, object, changed);
         }
+    }
+
+    private void postUpdate(String path, JsonValue object, Map<String, Object> spec) throws InterruptedException {
+        post(path + "/update?version=" + number(object, "Version.Index"), spec);
     }
 }

@@ -90,7 +90,7 @@ final class SwarmModeRestorer {
      */
     void parkIfMisplaced(SwarmModeService service) throws InterruptedException {
         if (isMisplaced(service.name(), client.tasks(service.name()))) {
-            new SwarmModeStopper(context).park(service);
+            new SwarmModeStopper(context).park(List.of(service));
             failures.put(
                     service.name(),
                     "swarm mode moved a task of service " + service.name()
@@ -132,7 +132,7 @@ final class SwarmModeRestorer {
                     .count();
             if (context.plan().homes().containsKey(service.name())
                     && (placed < service.replicas() || isMisplaced(service.name(), service.tasks()))) {
-                new SwarmModeStopper(context).park(service);
+                new SwarmModeStopper(context).park(List.of(service));
                 context.poller()
                         .await(
                                 "park service " + service.name(),
@@ -187,7 +187,7 @@ final class SwarmModeRestorer {
                     .poll(Poller.REQUEST_TIMEOUT, () -> isPlaced(service, slot) ? List.of() : List.of(problem));
             if (!pending.isEmpty()) {
                 failures.put(service.name(), problem);
-                new SwarmModeStopper(context).park(service);
+                new SwarmModeStopper(context).park(List.of(service));
             }
         }
         for (SwarmModeNode node : nodes) {

@@ -3,6 +3,7 @@ package org.skep.migration;
 import static org.skep.migration.EngineJson.elements;
 import static org.skep.migration.EngineJson.text;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -11,15 +12,16 @@ import org.skep.docker.json.JsonValue;
 /** Stops the tasks of swarm mode. Every step can be repeated. */
 record SwarmModeStopper(MigrationContext context) {
 
+    private static final Duration RECONCILE_TIMEOUT = Duration.ofSeconds(2);
+
     /**
      * Returns when no engine runs a task of swarm mode. The nodes must be paused or drained, or a task would start on
      * the next node, without its data. The drain also keeps a later {@code docker stack deploy} from starting tasks.
      */
     void stopTasks() throws InterruptedException {
         context.setAvailability(node -> "drain");
-        for (SwarmModeService service : context.plan().source().servicesToPark()) {
-            park(service);
-        }
+        park(context.plan().source().servicesToPark());
+
         NodeEngines engines = context.engines(context.plan());
         context.poller().await("stop the tasks of swarm mode", Poller.TASK_TIMEOUT, () -> {
             // This order does not miss a task that changes from starting to running between the two checks.
@@ -31,12 +33,43 @@ record SwarmModeStopper(MigrationContext context) {
         });
     }
 
-    void park(SwarmModeService service) throws InterruptedException {
-        context.poller().retry("park service " + service.name(), () -> {
-            if (context.swarmMode().find("/services/" + service.name()).isPresent()) {
-                context.swarmMode().updateService(service.name(), SwarmModeService::parked);
+    /** Returns when swarm mode has ordered all tasks of the services to stop. */
+    void park(List<SwarmModeService> services) throws InterruptedException {
+        for (SwarmModeService service : services) {
+            context.poller().retry("park service " + service.name(), () -> {
+                if (exists(service)) {
+                    context.swarmMode().updateService(service.name(), SwarmModeService::parked);
+                }
+            });
+        }
+        for (SwarmModeService service : services) {
+            // A parked job has tasks, but they use no network and get no node.
+            if (!service.isJob()) {
+                awaitParked(service);
             }
+        }
+    }
+
+    /**
+     * If a task changes while swarm mode scales its service down, swarm mode keeps the task until the next update of
+     * the service. The task would block the removal of its networks, or start on the next active node.
+     */
+    private void awaitParked(SwarmModeService service) throws InterruptedException {
+        context.poller().await("park service " + service.name(), Poller.REQUEST_TIMEOUT, () -> {
+            List<String> pending = context.poller().poll(RECONCILE_TIMEOUT, () -> {
+                boolean active = exists(service)
+                        && context.swarmMode().tasks(service.name()).stream().anyMatch(SwarmModeTask::isActive);
+                return active ? List.of("swarm mode keeps a task") : List.of();
+            });
+            if (!pending.isEmpty()) {
+                context.swarmMode().reconcileService(service.name());
+            }
+            return pending;
         });
+    }
+
+    private boolean exists(SwarmModeService service) throws InterruptedException {
+        return context.swarmMode().find("/services/" + service.name()).isPresent();
     }
 
     private List<String> startingTasks() throws InterruptedException {

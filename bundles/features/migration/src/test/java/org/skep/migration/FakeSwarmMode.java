@@ -66,6 +66,10 @@ final class FakeSwarmMode implements EngineTransport {
     /** The tasks of this service fail once, as soon as the node n1 is active. */
     String failingService = "";
 
+    /** The next update that scales this service down misses the pending tasks, as after a version conflict. */
+    String conflictingService = "";
+
+    private final Set<String> unreconciled = new TreeSet<>();
     private final ContainerTracker containers;
     private final Interrupter interrupter;
     private final List<FakeTask> tasks = new ArrayList<>();
@@ -158,7 +162,8 @@ final class FakeSwarmMode implements EngineTransport {
         for (FakeTask task : tasks) {
             boolean drained =
                     !task.nodeId.isEmpty() && availability(task.nodeId).equals("drain");
-            if (task.isActive() && (drained || task.slot > replicas(task.service))) {
+            boolean surplus = task.slot > replicas(task.service) && !unreconciled.contains(task.service);
+            if (task.isActive() && (drained || surplus)) {
                 end(task, "shutdown");
             }
         }
@@ -285,7 +290,15 @@ final class FakeSwarmMode implements EngineTransport {
     private EngineCall.Response post(List<String> parts, byte[] body) {
         switch (parts.get(0) + " " + parts.get(parts.size() - 1)) {
             case "nodes update" -> nodes.get(parts.get(1)).put("Spec", copy(JsonReader.read(body)));
-            case "services update" -> services.get(parts.get(1)).put("Spec", copy(JsonReader.read(body)));
+            case "services update" -> {
+                services.get(parts.get(1)).put("Spec", copy(JsonReader.read(body)));
+                unreconciled.remove(parts.get(1));
+                if (parts.get(1).equals(conflictingService)) {
+                    unreconciled.add(conflictingService);
+                    conflictingService = "";
+                }
+            }
+
             case "services create" -> {
                 createService(new String(body, StandardCharsets.UTF_8));
                 return respond(201, Map.of("ID", text(JsonReader.read(body), "Name")));
@@ -313,7 +326,8 @@ final class FakeSwarmMode implements EngineTransport {
             case "services" -> services.remove(id);
             case "images" -> hasReaderImage = false;
             case "networks" -> {
-                if (Json.compact(services.values()).contains("\"" + id + "\"")) {
+                if (Json.compact(services.values()).contains("\"" + id + "\"")
+                        || tasks.stream().anyMatch(task -> task.isActive() && unreconciled.contains(task.service))) {
                     return respond(400, Map.of("message", "network " + id + " is in use"));
                 }
                 networks.remove(id);

@@ -67,6 +67,15 @@ class SwarmMigrateTest {
     }
 
     @Test
+    void stopsATaskThatSwarmModeMissedWhenScalingDown() {
+        fixture.swarmMode.conflictingService = "shop_db";
+
+        fixture.run("--force");
+
+        fixture.assertRunsInSkep();
+    }
+
+    @Test
     void convertsObjects() throws IOException {
         fixture.run("--force");
 
