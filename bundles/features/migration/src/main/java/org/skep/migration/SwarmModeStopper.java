@@ -12,6 +12,7 @@ import org.skep.docker.json.JsonValue;
 /** Stops the tasks of swarm mode. Every step can be repeated. */
 record SwarmModeStopper(MigrationContext context) {
 
+    /** How long to wait for swarm mode before repeating the update of a service. */
     private static final Duration RECONCILE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
@@ -21,7 +22,6 @@ record SwarmModeStopper(MigrationContext context) {
     void stopTasks() throws InterruptedException {
         context.setAvailability(node -> "drain");
         park(context.plan().source().servicesToPark());
-
         NodeEngines engines = context.engines(context.plan());
         context.poller().await("stop the tasks of swarm mode", Poller.TASK_TIMEOUT, () -> {
             // This order does not miss a task that changes from starting to running between the two checks.
@@ -33,7 +33,7 @@ record SwarmModeStopper(MigrationContext context) {
         });
     }
 
-    /** Returns when swarm mode has ordered all tasks of the services to stop. */
+    /** Parks the services, and waits until only jobs have active tasks. Containers may still be stopping. */
     void park(List<SwarmModeService> services) throws InterruptedException {
         for (SwarmModeService service : services) {
             context.poller().retry("park service " + service.name(), () -> {

@@ -298,7 +298,6 @@ final class FakeSwarmMode implements EngineTransport {
                     conflictingService = "";
                 }
             }
-
             case "services create" -> {
                 createService(new String(body, StandardCharsets.UTF_8));
                 return respond(201, Map.of("ID", text(JsonReader.read(body), "Name")));
