@@ -33,6 +33,12 @@ public final class FeatureLevel {
     /** The first level at which the leader stores whether a worker's host responds to probes. */
     public static final int STORED_PROBES = 3;
 
+    /** The first level at which nodes respond to the queries of plug-ins. */
+    public static final int NODE_QUERIES = 3;
+
+    /** The first level at which nodes can encrypt an ingress network that is in use. */
+    public static final int ENCRYPTED_INGRESS = 3;
+
     private FeatureLevel() {}
 
     /** Returns the lowest level of the managers among these nodes, but at most {@link #KNOWN}. */

@@ -254,7 +254,9 @@ public final class TestSwarm implements AutoCloseable {
         settle();
     }
 
-    /** Starts the controllers again, with a call of {@link Controller#start}. Does nothing if the swarm has a leader. */
+    /**
+     * Starts the controllers again, with a call of {@link Controller#start}. Does nothing if the swarm has a leader.
+     */
     public void electLeader() {
         if (hasLeader()) {
             return;
@@ -342,6 +344,12 @@ public final class TestSwarm implements AutoCloseable {
         settle();
     }
 
+    /** Sets {@link org.skep.api.swarm.NodeInfo#featureLevel}, as if the node ran another version of Skep. */
+    public void setFeatureLevel(String nodeId, int level) {
+        nodes.change(nodeId, node -> node.getDescriptionBuilder().setFeatureLevel(level));
+        settle();
+    }
+
     public void setDiskUsed(String nodeId, int percent) {
         nodes.change(nodeId, node -> node.getDescriptionBuilder().setDiskUsedPercent(percent));
         settle();
@@ -359,7 +367,9 @@ public final class TestSwarm implements AutoCloseable {
         settle();
     }
 
-    /** Starts the service's assigned tasks that should run, and ends its stopping tasks, except on nodes that are down. */
+    /**
+     * Starts the service's assigned tasks that should run, and ends its stopping tasks, except on nodes that are down.
+     */
     public void runTasks(String serviceName) {
         String id = ServiceOperations.find(store.view(), serviceName).getId();
         do {

@@ -62,6 +62,11 @@ record StoredNodeInfo(Node node) implements NodeInfo {
     }
 
     @Override
+    public int featureLevel() {
+        return node.getDescription().getFeatureLevel();
+    }
+
+    @Override
     public String toString() {
         return "node " + hostname();
     }

@@ -3,15 +3,18 @@ package org.skep.plugin.host;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.skep.api.swarm.RevisionInfo;
 import org.skep.api.swarm.RunInfo;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.control.server.service.SpecDefinition;
+import org.skep.control.status.Phase;
 import org.skep.control.status.ServiceState;
 import org.skep.protocol.JobRun;
 import org.skep.protocol.Service;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateHolds;
+import org.skep.store.Revisions;
 import org.skep.store.View;
 
 /** Presents a service to plug-ins. */
@@ -40,6 +43,18 @@ record StoredServiceInfo(Service service, View view, Instant now) implements Ser
     @Override
     public long revision() {
         return service.getRevision();
+    }
+
+    @Override
+    public List<RevisionInfo> revisions() {
+        return Revisions.of(view, id()).stream()
+                .map(revision -> new RevisionInfo(
+                        revision.getNumber(),
+                        Times.instant(revision.getMeta().getCreatedAt()),
+                        revision.getBy().getUser(),
+                        revision.getSpec().getTask().getContainer().getImage().replaceFirst("@.*", ""),
+                        revision.getRollbackTo() != 0))
+                .toList();
     }
 
     @Override

@@ -1,5 +1,5 @@
-/** Metrics and dashboard panels of plug-ins. */
-@Version("0.1.0")
+/** Metrics, history and dashboard content of plug-ins. */
+@Version("0.2.0")
 @Export
 package org.skep.api.monitor;
 

@@ -60,4 +60,9 @@ public interface ServiceInfo {
 
     /** Returns the active and recent runs of an on-demand job, newest first. */
     List<RunInfo> runs();
+
+    /** Returns the revisions that the swarm still stores, newest first. */
+    default List<RevisionInfo> revisions() {
+        return List.of();
+    }
 }

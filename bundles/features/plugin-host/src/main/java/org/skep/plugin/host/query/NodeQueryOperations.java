@@ -1,0 +1,79 @@
+package org.skep.plugin.host.query;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.skep.control.server.ControlMethods;
+import org.skep.control.server.ManagerStore;
+import org.skep.control.server.MethodBindings;
+import org.skep.control.server.NodeFanOut;
+import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.extension.PluginQuery;
+import org.skep.protocol.extension.PluginQueryResult;
+import org.skep.protocol.extension.PluginQueryResultList;
+import org.skep.protocol.reach.ReachRequest;
+import org.skep.store.View;
+
+/** On the leader, forwards the queries of plug-ins to nodes. */
+@Component
+public final class NodeQueryOperations implements ControlMethods {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final ManagerStore store;
+
+    @Activate
+    public NodeQueryOperations(@Reference ManagerStore store) {
+        this.store = store;
+    }
+
+    @Override
+    public void register(MethodBindings api) {
+        api.addList(
+                ControlGrpc.getQueryNodesMethod(),
+                call -> forward(call.getQueriesList()),
+                part -> PluginQueryResultList.newBuilder().addAllResults(part).build());
+    }
+
+    private List<PluginQueryResult> forward(List<PluginQuery> queries) {
+        View view = store.view();
+        Map<String, PluginQueryResult> results = new HashMap<>();
+        Map<String, ReachRequest> requests = new HashMap<>();
+        List<Node> nodes = new ArrayList<>();
+        for (PluginQuery query : queries) {
+            String id = query.getNodeId();
+            Optional<Node> node = view.nodes().get(id);
+            if (node.isEmpty()) {
+                results.put(id, failure("node " + id + " is not in the swarm"));
+            } else if (node.get().getDescription().getFeatureLevel() < FeatureLevel.NODE_QUERIES) {
+                results.put(id, failure("node " + Names.of(node.get()) + " runs an older version of Skep"));
+            } else {
+                nodes.add(node.get());
+                requests.put(id, ReachRequest.newBuilder().setPluginQuery(query).build());
+            }
+        }
+        NodeFanOut<PluginQueryResult> fanOut = new NodeFanOut<>(
+                store.broker(),
+                (Node node) -> requests.get(node.getId()),
+                (name, response) -> response.getPluginQuery(),
+                NodeQueryOperations::failure);
+        results.putAll(fanOut.sendAtOnce(nodes, TIMEOUT));
+        return results.entrySet().stream()
+                .map(result ->
+                        result.getValue().toBuilder().setNodeId(result.getKey()).build())
+                .toList();
+    }
+
+    private static PluginQueryResult failure(String error) {
+        return PluginQueryResult.newBuilder().setError(error).build();
+    }
+}
