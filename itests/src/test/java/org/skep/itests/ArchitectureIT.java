@@ -43,7 +43,7 @@ class ArchitectureIT {
             Map.entry("org.skep.images", Set.of("protocol", "api", "store", "rpc", "files", "http")),
             Map.entry("org.skep.pki", Set.of("protocol", "api", "store", "rpc")),
             Map.entry("org.skep.control", Set.of("protocol", "api", "store", "files", "pki", "rpc", "template")),
-            Map.entry("org.skep.plugin.host", Set.of("protocol", "api", "store", "control", "control.server")),
+            Map.entry("org.skep.plugin.host", Set.of("protocol", "api", "store", "control", "control.server", "agent")),
             Map.entry("org.skep.events", Set.of("protocol", "api", "store", "rpc", "control", "control.server")),
             Map.entry("org.skep.logs", Set.of("protocol", "api", "store", "control", "control.server")),
             Map.entry(
@@ -93,6 +93,7 @@ class ArchitectureIT {
                             "template")),
             Map.entry("org.skep.provisioning", Set.of("protocol", "api", "control", "shell")),
             Map.entry("org.skep.alerts", Set.of("api")),
+            Map.entry("org.skep.history", Set.of("api")),
             Map.entry("org.skep.ingress", Set.of("api")),
             Map.entry("org.skep.shell", Set.of("protocol", "api", "control.access", "template", "http")),
             Map.entry(

@@ -1,0 +1,2 @@
+/** The series of resource usage of services and nodes. */
+package org.skep.history.usage;
