@@ -46,6 +46,11 @@
     </dependency>
 
     <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
     </dependency>

@@ -12,8 +12,11 @@ export const post = (path, body = '', options = {}) =>
   fetch(sessionUrl(path), { method: 'POST', headers: { 'Skep-Page': '1' }, body, ...options });
 
 /** Runs a shell command and returns its output. Throws the command's error message if it fails. */
-export async function runCommand(...args) {
-  const response = await post('/run', args.join('\0')).catch(() => {
+export const runCommand = (...args) => runOnPage('', args);
+
+/** @param query names the page whose section offers the command */
+async function runOnPage(query, args) {
+  const response = await post(`/run?${query}`, args.join('\0')).catch(() => {
     throw new Error('Cannot connect to skepd');
   });
   if (!response.ok) throw new Error((await response.text()) || `skepd returned HTTP ${response.status}`);
@@ -25,11 +28,11 @@ export async function runCommand(...args) {
 const shellQuote = arg => (/^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", `'\\''`)}'`);
 
 /** A button that opens a dialog. The dialog builds a shell command from its fields and shows it, so that users learn the CLI. */
-export function commandButton(label, { title, fields = () => [], args, role = 'operator', submitLabel = label }) {
-  return hasRole(role) && h('button', { type: 'button', onclick: () => openCommandDialog(title, fields, args, submitLabel) }, label);
+export function commandButton(label, { title, fields = () => [], args, role = 'operator', submitLabel = label, query = '' }) {
+  return hasRole(role) && h('button', { type: 'button', onclick: () => openCommandDialog(title, fields, args, submitLabel, query) }, label);
 }
 
-function openCommandDialog(title, fields, args, submitLabel) {
+function openCommandDialog(title, fields, args, submitLabel, query) {
   const dialog = document.createElement('dialog');
   let errorMessage = '';
   let busy = false;
@@ -41,7 +44,7 @@ function openCommandDialog(title, fields, args, submitLabel) {
     errorMessage = '';
     draw();
     try {
-      await runCommand(...buildArgs());
+      await runOnPage(query, buildArgs());
       dialog.close();
     } catch (e) {
       errorMessage = e.message;

@@ -6,13 +6,14 @@ import { findProblems } from './health.js';
 import { live, subscribe } from './state.js';
 import { highlightService, refreshTimes, relativeTime } from './components.js';
 import { openSearch } from './search.js';
+import { pluginPages, sectionsOf } from './sections.js';
 import { pluralize } from './format.js';
 import { eventList } from './views/events.js';
 import { networkDetail, networkList } from './views/networks.js';
 import { volumeList } from './views/volumes.js';
 import { nodeDetail, nodeList } from './views/nodes.js';
 import { overview } from './views/overview.js';
-import { pluginPanels } from './views/plugins.js';
+import { pluginPage, pluginPanels } from './views/plugins.js';
 import { serviceDetail } from './views/service.js';
 import { serviceList } from './views/services.js';
 import { stackDetail, stackList } from './views/stacks.js';
@@ -29,6 +30,7 @@ const VIEWS = {
   volumes: ['Volumes', volumeList],
   events: ['Events', eventList],
   plugins: ['Plug-ins', pluginPanels],
+  pages: ['Plug-ins', pluginPage],
 };
 
 /** The same path as in icon.svg, inlined so that it follows the theme. */
@@ -52,22 +54,34 @@ let currentSection;
 function draw() {
   const [, section = '', ...rest] = location.pathname.split('/').map(decodeSegment);
   const [title, listView, detailView] = VIEWS[section] ?? ['Not found', () => h('div', { class: 'empty-page' }, h('h1', null, 'Page not found'), h('p', null, h('a', { href: '/' }, 'Overview')))];
-  document.title = `${rest[0] ? `${(VIEWS[section] && live[section]?.find(each => each.id === rest[0])?.name) || rest[0]} – ` : ''}${title} – Skep`;
-  render(header, navigationBar(section));
+  const ownPage = section === 'pages' && pluginPages.pages.find(page => page.path === `pages/${rest[0]}`);
+  const subject = ownPage ? rest[1] : (VIEWS[section] && live[section]?.find(each => each.id === rest[0])?.name) || rest[0];
+  document.title = `${subject ? `${subject} – ` : ''}${ownPage?.title ?? title} – Skep`;
+  render(header, navigationBar(ownPage?.path ?? section));
   if (section !== currentSection) header.querySelector('nav [aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
   currentSection = section;
-  render(connectionBanner, live.connection === 'lost' && h('p', null, h('strong', null, 'Connection lost'), live.lastUpdate ? [', last updated ', relativeTime(live.lastUpdate)] : '', '. Reconnecting. If skepd was restarted, run ', h('code', null, 'skep ui'), ' to sign in again.'));
+  render(connectionBanner, live.connection === 'lost' && h('p', null, h('strong', null, 'Connection lost'), live.lastUpdate ? [', last updated ', relativeTime(live.lastUpdate)] : '', '. Reconnecting.'));
   main.classList.toggle('stale', live.connection === 'lost' && live.lastUpdate > 0);
   if (live.connection === 'signedOut') render(main, h('div', { key: 'out' }, signInPage()));
   else if (!live.lastUpdate) render(main, h('p', { key: 'new', class: 'none' }, live.connection === 'lost' ? 'Cannot connect to skepd.' : 'Loading…'));
   else if (!live.nodes.length && !live.swarm.managers) render(main, h('div', { key: 'none' }, noClusterStatePage()));
-  else render(main, h('div', { key: section + (rest[0] ?? '') }, (rest[0] && detailView ? detailView : listView)(live, rest, new URLSearchParams(location.search))));
+  else render(main, h('div', { key: section + (rest[0] ?? '') + (ownPage ? subject : '') }, (rest[0] && detailView ? detailView : listView)(live, rest, new URLSearchParams(location.search))));
+  // Pages without sections need only the list of the plug-ins' pages.
+  const hasSections = ['', 'plugins', 'pages'].includes(section) || (['services', 'nodes'].includes(section) && rest[0]);
+  if (live.lastUpdate && !hasSections) sectionsOf('none');
   announceNewProblems();
+}
+
+/** Returns [path, title] for each page. The pages of plug-ins follow the overview. */
+function navigationLinks() {
+  const [first, ...others] = Object.entries(VIEWS).map(([path, [title]]) => [path, title])
+    .filter(([path]) => path !== 'pages' && (path !== 'plugins' || pluginPages.hasPanels));
+  return [first, ...pluginPages.pages.map(({ path, title }) => [path, title]), ...others];
 }
 
 const navigationBar = section => [
   h('a', { class: 'brand', href: '/' }, h('svg', { viewBox: '0 0 32 32', 'aria-hidden': 'true' }, h('path', { d: LOGO_PATH })), 'Skep'),
-  h('nav', { 'aria-label': 'Views' }, Object.entries(VIEWS).map(([path, [title]]) =>
+  h('nav', { 'aria-label': 'Views' }, navigationLinks().map(([path, title]) =>
     h('a', { href: `/${path}`, 'aria-current': path === section ? 'page' : undefined }, title))),
   h('button', { type: 'button', class: 'find', onclick: () => openSearch(navigate) }, 'Search', h('kbd', null, '/')),
   h('button', { type: 'button', class: 'theme', title: 'Toggle dark mode', 'aria-label': 'Toggle dark mode', onclick: toggleTheme },
@@ -80,9 +94,13 @@ function toggleTheme() {
   const dark = root.dataset.theme ? root.dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
   root.dataset.theme = dark ? 'light' : 'dark';
   localStorage.setItem('skep.theme', root.dataset.theme);
+  announceTheme();
 }
 
-const signOut = () => confirm(`Sign out ${live.me.user}?`) && post('/leave').then(() => location.assign('/'));
+const announceTheme = () => dispatchEvent(new Event('theme'));
+matchMedia('(prefers-color-scheme: dark)').addEventListener('change', announceTheme);
+
+const signOut = () => confirm(`Sign out ${live.me.user}?`) && post('/leave').then(async response => (response.ok ? location.assign('/') : alert(`You are still signed in: ${await response.text()}`)));
 
 const signInPage = () =>
   h('div', { class: 'empty-page' },
@@ -112,8 +130,10 @@ function announceNewProblems() {
 }
 
 function navigate(url) {
+  const samePage = url.split('?')[0] === location.pathname;
   if (url !== location.pathname + location.search) history.pushState(null, '', url);
   draw();
+  if (samePage) return;
   scrollTo(0, 0);
   main.focus({ preventScroll: true });
 }

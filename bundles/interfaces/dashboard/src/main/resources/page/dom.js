@@ -81,16 +81,17 @@ function update(node, item) {
   }
   const isNew = !node.vnode;
   node.vnode = item;
-  // A mount function manages the element's children itself, and returns a cleanup function.
+  // A mount function manages the element's children itself, and returns a cleanup function. An update function gets each new state.
   if (item.props.mount) {
     if (isNew) node.unmount = item.props.mount(node);
+    item.props.update?.(node);
   } else {
     patch(node, flatten(item.children, []), node.namespaceURI);
   }
 }
 
 function setProp(node, name, value) {
-  if (name === 'key' || name === 'mount') return;
+  if (name === 'key' || name === 'mount' || name === 'update') return;
   if (name.startsWith('on')) node[name] = value ?? null;
   else if (name === 'value' || name === 'checked' || name === 'disabled') node[name] = value ?? (name === 'value' ? '' : false);
   else if (name === 'style') Object.entries(value ?? {}).forEach(([property, styleValue]) => node.style.setProperty(property, styleValue));

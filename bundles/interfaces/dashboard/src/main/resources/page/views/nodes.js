@@ -2,6 +2,7 @@ import { commandButton } from '../actions.js';
 import { h } from '../dom.js';
 import { activeTasks, filterInput, matchesFilter, nodeLink, nodeState, notFound, propertyList, statusBadge, table, taskTable, withRelativeTimes } from '../components.js';
 import { capitalize, formatBytes } from '../format.js';
+import { sectionList, sectionsOf } from '../sections.js';
 
 const roleLabel = node => (node.manager ? (node.manager === 'leader' ? 'Leader' : 'Manager') : 'Worker');
 
@@ -50,7 +51,8 @@ export function nodeDetail({ nodes }, [name]) {
     ]),
     it.message && h('div', { class: 'notice bad' }, h('p', null, withRelativeTimes(it.message))),
     it.lacks.length > 0 && h('div', { class: 'notice' }, it.lacks.map(line => h('p', null, withRelativeTimes(line)))),
-    h('h2', null, 'Tasks'),
+    sectionList(sectionsOf('node', it.id)),
+    h('h2', { key: 'tasks' }, 'Tasks'),
     taskTable(`Tasks on ${it.name}`, nodeTasks, 'No tasks on this node.', { without: ['Node'] }),
   ];
 }

@@ -2,6 +2,7 @@ import { h } from '../dom.js';
 import { describeCapacity, describeProgress, describeQuorum, findProblems, listReasons } from '../health.js';
 import { activeTasks, nodeLink, nodeState, progressBar, relativeTime, serviceLink, statusBadge, statusIcon, taskGrid, withRelativeTimes } from '../components.js';
 import { formatBytes, pluralize } from '../format.js';
+import { sectionList, sectionsOf } from '../sections.js';
 
 const MAX_ITEMS = 8;
 
@@ -15,9 +16,8 @@ export function overview(live) {
   const [hasQuorum, managerSummary] = describeQuorum(swarm);
   const converging = services.filter(service => service.phase === 'moving');
   const unassigned = activeTasks(tasks).filter(task => !task.node);
-  const headline = !hasQuorum
-    ? ['bad', swarm.quorumLost ? 'Quorum lost' : 'No leader']
-    : problems.length ? ['bad', `The swarm has ${pluralize(problems.length, 'problem')}`] : ['good', 'The swarm is healthy'];
+  const sections = sectionsOf('overview');
+  const headline = hasQuorum ? findHeadline(problems, sections) : ['bad', swarm.quorumLost ? 'Quorum lost' : 'No leader'];
   return [
     h('div', { class: `summary ${headline[0]}` },
       statusIcon(headline[0]),
@@ -26,6 +26,7 @@ export function overview(live) {
       h('p', { class: 'muted totals' },
         `${countRunning(tasks)} of ${pluralize(services.length, 'service')} on ${pluralize(nodes.length, 'node')}`),
       swarm.capacity && h('p', { class: 'muted capacity' }, describeCapacity(swarm.capacity))),
+    sectionList(sections),
     problems.length > 0 && h('section', { key: 'problems', 'aria-labelledby': 'problems' },
       h('h2', { id: 'problems' }, 'Problems'),
       h('ul', { class: 'problems' }, problems.slice(0, MAX_ITEMS).map(problemItem)),
@@ -48,6 +49,15 @@ export function overview(live) {
       [['good', 'running'], ['moving', 'starting or stopping'], ['bad', 'failed or stuck'], ['idle', 'completed']].map(([kind, word]) => h('span', null, h('i', { class: `block ${kind}` }), word)),
       h('span', null, h('i', { class: 'block good odd' }), 'the shade alternates between services')),
   ];
+}
+
+/** The swarm counts as healthy only after every section has reported that it has no problem. */
+function findHeadline(problems, sections) {
+  const sentences = (sections ?? []).map(section => section.problem).filter(Boolean);
+  if (problems.length) sentences.push(`The swarm has ${pluralize(problems.length, 'problem')}`);
+  if (sentences.length) return ['bad', sentences.join('. ')];
+  if (!sections) return ['idle', 'Checking the swarm…'];
+  return sections.some(section => section.error) ? ['idle', 'The status is incomplete'] : ['good', 'The swarm is healthy'];
 }
 
 function problemItem({ key, node, service, summary, details, since }) {

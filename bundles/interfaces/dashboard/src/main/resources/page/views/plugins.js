@@ -1,49 +1,25 @@
-// The panels of plug-ins. They are not part of the state stream, so a slow plug-in delays only this view.
+import { h } from '../dom.js';
+import { rangeLinks, sectionBody, sectionsOf } from '../sections.js';
 
-import { commandButton } from '../actions.js';
-import { table } from '../components.js';
-import { h, render } from '../dom.js';
-import { pluralize } from '../format.js';
-import { sessionUrl } from '../state.js';
+const loading = () => h('p', { class: 'none' }, 'Loading…');
 
-const POLL_INTERVAL = 2_000;
-
-const actionButton = ({ label, command }) => commandButton(label, { title: label, args: () => command });
-
-function panelSection({ title, columns, rows, omittedRows, error }) {
-  const allColumns = columns.map((heading, i) => [heading, row => row.cells[i]]);
-  if (rows.some(row => row.actions.some(actionButton))) {
-    allColumns.push(['Actions', row => h('div', { class: 'buttons' }, row.actions.map(actionButton))]);
-  }
-  return h('section', null,
-    h('h2', null, title),
-    error ? h('p', { class: 'error' }, error) : table(title, allColumns, rows, 'There are no entries.'),
-    omittedRows > 0 && h('p', { class: 'muted' }, `${pluralize(omittedRows, 'more row')} not shown.`));
+export function pluginPanels() {
+  const sections = sectionsOf('plugins');
+  return [
+    h('header', { class: 'title' }, h('h1', null, 'Plug-ins')),
+    sections?.map(section => h('section', null, h('h2', null, section.title), sectionBody(section))) ?? loading(),
+    sections?.length === 0 && h('p', { class: 'none' }, 'No running plug-in has a panel.'),
+  ];
 }
 
-/** Polls the panels while the element is on the page. */
-function pollPanels(element) {
-  let timer;
-  let stopped = false;
-  const refresh = async () => {
-    const panels = await fetch(sessionUrl('/panels')).then(response => (response.ok ? response.json() : null)).catch(() => null);
-    if (stopped) return;
-    if (!panels) render(element, h('p', { class: 'error' }, 'Cannot load the panels. Retrying.'));
-    else render(element, panels.length ? panels.map(panelSection) : h('p', { class: 'none' }, 'No running plug-in has a panel.'));
-  };
-  const poll = async () => {
-    if (!document.hidden) await refresh();
-    if (!stopped) timer = setTimeout(poll, POLL_INTERVAL);
-  };
-  render(element, h('p', { class: 'none' }, 'Loading…'));
-  poll();
-  return () => {
-    stopped = true;
-    clearTimeout(timer);
-  };
+/** A plug-in's own page. */
+export function pluginPage(_, [name = '', subject = '']) {
+  const sections = sectionsOf(`pages/${name}`, subject);
+  if (!sections) return loading();
+  if (!sections.length) return h('div', { class: 'empty-page' }, h('h1', null, 'Page not found'), h('p', null, 'The plug-in of this page may be stopped.'));
+  const hasSeries = sections.some(({ rows, charts }) => charts.length || rows[0]?.cells.some(cell => cell.trend));
+  return [
+    h('header', { class: 'title' }, h('h1', null, subject || sections[0].title), hasSeries && rangeLinks()),
+    sections.map(section => h('div', null, sectionBody(section))),
+  ];
 }
-
-export const pluginPanels = () => [
-  h('header', { class: 'title' }, h('h1', null, 'Plug-ins')),
-  h('div', { key: 'panels', mount: pollPanels }),
-];

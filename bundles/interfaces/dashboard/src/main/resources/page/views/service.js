@@ -4,18 +4,22 @@ import { describeProgress, listReasons } from '../health.js';
 import { archivedLogs, logViewer } from '../logs.js';
 import { activeTasks, networkLink, notFound, progressBar, propertyList, relativeTime, serviceState, stackLink, statusBadge, taskTable, withRelativeTimes } from '../components.js';
 import { capitalize, formatPort, pluralize, stripDigest } from '../format.js';
+import { sectionList, sectionsOf } from '../sections.js';
 
-const TABS = { '': 'Tasks', logs: 'Logs', history: 'History', settings: 'Inspect' };
+const TABS = { '': 'Overview', logs: 'Logs', history: 'History', settings: 'Inspect' };
 
 export function serviceDetail({ services, networks }, [name, tab = '']) {
   const it = services.find(service => service.name === name) ?? services.find(service => service.id === name);
   if (!it) return tab === 'logs' ? archivedLogs('service', name) : notFound('service', name);
   const basePath = `/services/${encodeURIComponent(it.name)}`;
+  // All tasks can run while a plug-in reports a problem, such as a failing route.
+  const problem = sectionsOf('service', it.name)?.find(section => section.problem)?.problem;
   return [
-    h('header', { class: 'title' }, h('h1', null, it.name), statusBadge(...serviceState(it)), h('div', { class: 'buttons' }, actionButtons(it))),
+    h('header', { class: 'title' }, h('h1', null, it.name), statusBadge(...(problem ? ['bad', problem] : serviceState(it))), h('div', { class: 'buttons' }, actionButtons(it))),
     propertyList([
       ['Tasks', progressBar(it.done, it.total)],
       ['Image', h('span', { class: 'code' }, stripDigest(it.image))],
+      ['Revision', h('a', { href: `${basePath}/history` }, String(it.revision))],
       ['Mode', it.mode === 'replicated' ? '' : it.mode],
       ['Ports', it.ports.map(formatPort).join(', ')],
       ['Networks', it.networks.map(id => networks.find(network => network.id === id)).filter(Boolean).map((network, i) => [i ? ', ' : '', networkLink(network)])],
@@ -72,6 +76,8 @@ function tasksTab(it) {
   const finished = it.tasks.length - now.length;
   const consoleColumn = ['', task => task.state === 'running' && h('a', { href: `/tasks/${task.id}/console` }, 'Console'), 'last'];
   return [
+    sectionList(sectionsOf('service', it.name)),
+    h('h2', { key: 'tasks' }, 'Tasks'),
     taskTable(`Tasks of ${it.name}`, showAll ? it.tasks : now, 'No running tasks.', { more: hasRole('operator') ? [consoleColumn] : [] }),
     finished > 0 && h('p', { class: 'more' }, h('a', { href: showAll ? '?' : '?all' }, showAll ? 'Hide finished tasks' : `Show ${pluralize(finished, 'finished task')}`)),
   ];

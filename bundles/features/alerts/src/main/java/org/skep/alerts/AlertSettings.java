@@ -10,6 +10,7 @@ import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.Setting;
 import org.skep.api.swarm.Settings;
 import org.skep.api.swarm.SwarmView;
+import org.skep.api.text.Durations;
 
 /** The settings of {@code plugin set alerts}. */
 @Component(service = Settings.class)
@@ -23,7 +24,7 @@ public final class AlertSettings implements Settings {
             new Setting("disk-percent", "85", "Disk usage that raises an alert, as a multiple of 5", false);
 
     public static Duration resolveDelay(SwarmView view) {
-        return Texts.duration(RESOLVE_DELAY.name(), view.setting(RESOLVE_DELAY));
+        return Durations.parse(RESOLVE_DELAY.name(), view.setting(RESOLVE_DELAY));
     }
 
     public static int diskPercent(SwarmView view) {
@@ -40,7 +41,7 @@ public final class AlertSettings implements Settings {
         if (setting.equals(HEARTBEAT_URL) && !value.isEmpty()) {
             HttpSender.parseUrl(new SecretValue(value));
         } else if (setting.equals(RESOLVE_DELAY)) {
-            Texts.duration(setting.name(), value);
+            Durations.parse(setting.name(), value);
         } else if (setting.equals(DISK_PERCENT)) {
             parseDiskPercent(value);
         }

@@ -8,8 +8,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.alert.Condition;
+import org.skep.api.monitor.Cell;
+import org.skep.api.monitor.DashboardSection;
 import org.skep.api.monitor.Metric;
-import org.skep.api.monitor.Panel;
 import org.skep.testkit.TestSwarm;
 
 /** Tests the metrics, the dashboard panel and the alert conditions. */
@@ -45,8 +46,11 @@ class JobMonitoringTest {
     void panelOffersToResumeASuspendedJob() {
         swarm.deploy(scheduled("@daily").option(JobOptions.SUSPEND, "true"));
 
-        Panel.Row row = new JobPanel(swarm.swarm()).rows().get(0);
-        assertThat(row.cells()).containsExactly("report", "@daily", "suspended", "");
+        DashboardSection.Row row = new JobSection(swarm.swarm())
+                .content(DashboardSection.Page.OWN, "")
+                .rows()
+                .get(0);
+        assertThat(row.cells()).extracting(Cell::text).containsExactly("report", "@daily", "suspended", "");
         assertThat(row.actions())
                 .extracting(action -> String.join(" ", action.command()))
                 .containsExactly("service run report", "service update --detach --schedule-suspend=false report");

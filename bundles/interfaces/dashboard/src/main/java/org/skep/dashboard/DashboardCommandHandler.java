@@ -25,10 +25,10 @@ record DashboardCommandHandler(Lines commandRunner, PluginPanels panels) {
             "service scale", "service update", "service rollback", "service history", "service inspect", "node update");
 
     /** @param text the command's arguments, separated by NUL characters */
-    void run(Exchange exchange, DashboardUser user, String text) throws IOException {
+    void run(Exchange exchange, DashboardUser user, PluginPanels.Location location, String text) throws IOException {
         List<String> arguments = List.of(text.split("\0", -1));
         boolean builtIn = arguments.size() >= 3 && ALLOWED_COMMANDS.contains(arguments.get(0) + " " + arguments.get(1));
-        if (!builtIn && !panels.offers(arguments)) {
+        if (!builtIn && !panels.offers(location, arguments)) {
             throw SkepException.user(
                     ErrorCodes.FORBIDDEN, "the dashboard is not allowed to run '" + text.replace('\0', ' ') + "'", "");
         }

@@ -19,6 +19,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
+import org.skep.api.monitor.History;
 import org.skep.control.Control;
 import org.skep.control.access.Permission;
 import org.skep.dashboard.snapshot.ClusterSnapshot;
@@ -42,6 +43,8 @@ public final class DashboardHandler {
 
     /** The browser treats the connection as lost if it receives no event for much longer than this interval. */
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
+
+    static final String COOKIE = "skep-session";
 
     private static final int MAX_BODY_SIZE = 64 * 1024;
 
@@ -115,8 +118,11 @@ public final class DashboardHandler {
             case "live" -> streamState(exchange, viewer);
             case "logs" ->
                 new LogStreamHandler(control.logs()).send(exchange, () -> hasPermission(exchange, Permission.READ));
-            case "panels" -> respondJson(exchange, panels.toJson());
-            case "run" -> commands.run(exchange, viewer, readBody(exchange));
+            case "panels" ->
+                respondJson(
+                        exchange,
+                        panels.toJson(location(exchange), History.parseRange(parameter(exchange, "range", "1h"))));
+            case "run" -> commands.run(exchange, viewer, location(exchange), readBody(exchange));
             case "console" -> handleConsole(exchange, path, viewer);
             default -> respondEmpty(exchange, 204);
         }
@@ -144,6 +150,14 @@ public final class DashboardHandler {
         respondEmpty(exchange, 204);
     }
 
+    private static PluginPanels.Location location(Exchange exchange) {
+        return new PluginPanels.Location(parameter(exchange, "page", "plugins"), parameter(exchange, "subject", ""));
+    }
+
+    private static String parameter(Exchange exchange, String name, String defaultValue) {
+        return exchange.query().getOrDefault(name, List.of(defaultValue)).get(0);
+    }
+
     private static void respondEmpty(Exchange exchange, int status) throws IOException {
         exchange.answer(status, SECURITY_HEADERS, new byte[0]);
     }
@@ -167,8 +181,7 @@ public final class DashboardHandler {
         String cookiePath = "/~" + UUID.randomUUID();
         headers.put("Skep-Place", cookiePath);
         headers.put(
-                "Set-Cookie",
-                sessions.cookieName() + "=" + sessionId.get() + "; Path=" + cookiePath + "; HttpOnly; SameSite=Strict");
+                "Set-Cookie", COOKIE + "=" + sessionId.get() + "; Path=" + cookiePath + "; HttpOnly; SameSite=Strict");
         exchange.answer(204, headers, new byte[0]);
     }
 
@@ -196,7 +209,7 @@ public final class DashboardHandler {
                 .filter(header -> header.getKey().equalsIgnoreCase("Cookie"))
                 .flatMap(header -> Stream.of(header.getValue().split(";")))
                 .map(String::strip)
-                .filter(cookie -> cookie.startsWith(sessions.cookieName() + "="))
+                .filter(cookie -> cookie.startsWith(COOKIE + "="))
                 .map(cookie -> cookie.substring(cookie.indexOf('=') + 1))
                 .findFirst();
     }

@@ -2,34 +2,41 @@ package org.skep.dashboard;
 
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 
-/** Holds the dashboard's single-use sign-in tokens and login sessions, in memory only. */
+/**
+ * The dashboard's single-use sign-in tokens and sessions. They are {@link SharedSessions} if possible, and otherwise in
+ * this node's memory, so that users can also sign in on a worker, or while the swarm has no leader.
+ */
 @Component(service = DashboardSessionStore.class)
 public final class DashboardSessionStore {
 
-    private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(1);
+    static final Duration TOKEN_LIFETIME = Duration.ofMinutes(1);
 
     /** A session expires when it has not been used for this long. */
-    private static final Duration IDLE_TIMEOUT = Duration.ofHours(12);
+    static final Duration IDLE_TIMEOUT = Duration.ofHours(12);
 
-    private static final int MAX_ENTRIES = 1_000;
+    static final int MAX_ENTRIES = 1_000;
     private static final int SECRET_BYTES = 32;
 
     private final InstantSource clock;
     private final SecureRandom random = new SecureRandom();
     private final Map<String, Credential> signInTokens = newBoundedMap();
     private final Map<String, Credential> sessions = newBoundedMap();
-    private final String cookieName;
+    private volatile Optional<SharedSessions> shared = Optional.empty();
 
-    private record Credential(String user, Instant expiresAt) {}
+    /** @param shared whether the token and its session work on all managers */
+    record Token(String secret, boolean shared) {}
 
     @Activate
     public DashboardSessionStore() {
@@ -38,21 +45,27 @@ public final class DashboardSessionStore {
 
     DashboardSessionStore(InstantSource clock) {
         this.clock = clock;
-        // Use a random cookie name, because browsers share cookies among all ports of a host, and a host may serve
-        // several dashboards.
-        cookieName = "skep-" + newSecret().substring(0, 8);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindShared(SharedSessions service) {
+        shared = Optional.of(service);
+    }
+
+    void unbindShared(SharedSessions service) {
+        shared = shared.filter(current -> current != service);
     }
 
     /** Creates a map that evicts the oldest entry when the map is full. */
     private static Map<String, Credential> newBoundedMap() {
-        return new LinkedHashMap<>() {
+        return Collections.synchronizedMap(new LinkedHashMap<>() {
             private static final long serialVersionUID = 1L;
 
             @Override
             protected boolean removeEldestEntry(Map.Entry<String, Credential> eldest) {
                 return size() > MAX_ENTRIES;
             }
-        };
+        });
     }
 
     private String newSecret() {
@@ -61,38 +74,43 @@ public final class DashboardSessionStore {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** Returns the name of the cookie that holds the session ID. */
-    String cookieName() {
-        return cookieName;
-    }
-
     /** @return a single-use token for {@link #signIn} */
-    synchronized String createToken(String user) {
+    Token createToken(String user) {
         String token = newSecret();
-        signInTokens.put(token, new Credential(user, clock.instant().plus(TOKEN_LIFETIME)));
-        return token;
+        if (shared.filter(swarm -> swarm.addToken(token, user)).isPresent()) {
+            return new Token(token, true);
+        }
+        // The swarm may still store the first token, which could then be used twice.
+        String local = newSecret();
+        signInTokens.put(local, new Credential(user, clock.instant().plus(TOKEN_LIFETIME)));
+        return new Token(local, false);
     }
 
     /** @return the new session's ID; empty if the token is unknown, expired or already used */
-    synchronized Optional<String> signIn(String token) {
-        return ifUnexpired(signInTokens.remove(token)).map(credential -> {
-            String sessionId = newSecret();
-            sessions.put(
-                    sessionId, new Credential(credential.user(), clock.instant().plus(IDLE_TIMEOUT)));
-            return sessionId;
-        });
+    Optional<String> signIn(String token) {
+        String sessionId = newSecret();
+        Optional<Credential> local = ifUnexpired(signInTokens.remove(token));
+        local.ifPresent(found -> sessions.put(
+                sessionId, new Credential(found.user(), clock.instant().plus(IDLE_TIMEOUT))));
+        boolean valid = local.isPresent()
+                || shared.filter(swarm -> swarm.signIn(token, sessionId)).isPresent();
+        return valid ? Optional.of(sessionId) : Optional.empty();
     }
 
     /** Returns the session's user, and renews the session. */
-    synchronized Optional<String> findUser(String sessionId) {
-        Optional<Credential> credential = ifUnexpired(sessions.remove(sessionId));
-        credential.ifPresent(session -> sessions.put(
-                sessionId, new Credential(session.user(), clock.instant().plus(IDLE_TIMEOUT))));
-        return credential.map(Credential::user);
+    Optional<String> findUser(String sessionId) {
+        Optional<Credential> local;
+        synchronized (sessions) {
+            local = ifUnexpired(sessions.remove(sessionId));
+            local.ifPresent(found -> sessions.put(
+                    sessionId, new Credential(found.user(), clock.instant().plus(IDLE_TIMEOUT))));
+        }
+        return local.map(Credential::user).or(() -> shared.flatMap(swarm -> swarm.findUser(sessionId)));
     }
 
-    synchronized void signOut(String sessionId) {
+    void signOut(String sessionId) {
         sessions.remove(sessionId);
+        shared.ifPresent(swarm -> swarm.signOut(sessionId));
     }
 
     private Optional<Credential> ifUnexpired(Credential credential) {

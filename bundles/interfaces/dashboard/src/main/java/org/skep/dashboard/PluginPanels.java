@@ -2,43 +2,75 @@ package org.skep.dashboard;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.osgi.service.component.ComponentServiceObjects;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.SkepException;
+import org.skep.api.monitor.Cell;
+import org.skep.api.monitor.DashboardSection;
+import org.skep.api.monitor.DashboardSection.Content;
+import org.skep.api.monitor.DashboardSection.Page;
+import org.skep.api.monitor.History;
 import org.skep.api.monitor.Panel;
 import org.skep.control.plugin.PluginService;
 import org.skep.control.plugin.PluginServices;
 
-/** Reads the tables that plug-ins add to the dashboard. */
+/** Reads the sections and panels that plug-ins add to the dashboard. */
 @Component(service = PluginPanels.class)
 public final class PluginPanels {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final int MAX_ROWS = 500;
-    private static final int MAX_CELL_LENGTH = 1_000;
 
     private final PluginServices<Panel> panels;
+    private final PluginServices<DashboardSection> sections;
+    private final Map<PluginService<DashboardSection>, Placement> placements = new ConcurrentHashMap<>();
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile History history;
 
     /**
-     * The content of a panel at one point in time.
+     * A page of the dashboard.
      *
-     * @param omittedRows the number of rows beyond the limit
-     * @param error empty unless the panel failed
+     * @param page the name of a {@link Page} in lower case, or {@code pages/NAME} for a plug-in's own page
      */
-    private record Content(String title, List<String> columns, List<Panel.Row> rows, int omittedRows, String error) {}
+    record Location(String page, String subject) {}
 
-    public PluginPanels() {
-        this(new PluginServices<>(TIMEOUT));
+    private record Placement(String title, Set<Page> pages, int order) {
+
+        /** Returns an empty string if the section has no top-level page. */
+        String path() {
+            return pages.contains(Page.OWN)
+                    ? "pages/" + title.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}]+", "-")
+                    : "";
+        }
+
+        Optional<Page> pageAt(Location location) {
+            return pages.stream()
+                    .filter(page -> location.page()
+                            .equals(page == Page.OWN ? path() : page.name().toLowerCase(Locale.ROOT)))
+                    .findFirst();
+        }
     }
 
-    PluginPanels(PluginServices<Panel> panels) {
+    public PluginPanels() {
+        this(new PluginServices<>(TIMEOUT), new PluginServices<>(TIMEOUT));
+    }
+
+    PluginPanels(PluginServices<Panel> panels, PluginServices<DashboardSection> sections) {
         this.panels = panels;
+        this.sections = sections;
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -50,65 +82,103 @@ public final class PluginPanels {
         panels.unbind(objects);
     }
 
-    /** Returns all panels in the dashboard's JSON form. */
-    List<Map<String, Object>> toJson() {
-        return readAll().stream().map(PluginPanels::panelJson).toList();
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindSection(ComponentServiceObjects<DashboardSection> objects) {
+        sections.bind(objects);
     }
 
-    /** Whether a current row has an action with exactly this command. */
-    boolean offers(List<String> command) {
-        return readAll().stream()
-                .flatMap(panel -> panel.rows().stream())
+    void unbindSection(ComponentServiceObjects<DashboardSection> objects) {
+        sections.unbind(objects);
+        placements.keySet().retainAll(sections.all());
+    }
+
+    /** Returns the plug-ins' pages, and the sections of one page. */
+    Map<String, Object> toJson(Location location, Duration range) {
+        SectionJson json = new SectionJson(
+                Optional.ofNullable(history), range, location.page().equals("overview"));
+        List<Map<String, Object>> shown = read(location).stream().map(json::of).toList();
+        List<Map<String, String>> pages = new ArrayList<>();
+        placed().map(Map.Entry::getValue)
+                .filter(placement -> !placement.path().isEmpty())
+                .forEach(placement -> pages.add(Map.of("path", placement.path(), "title", placement.title())));
+        boolean hasPanels = !panels.all().isEmpty()
+                || placed().anyMatch(entry -> entry.getValue().pages().contains(Page.PLUGINS));
+        return Map.of("pages", pages, "hasPanels", hasPanels, "sections", shown);
+    }
+
+    /** Whether a current row of the page has an action with exactly this command. */
+    boolean offers(Location location, List<String> command) {
+        return read(location).stream()
+                .flatMap(section -> section.content().rows().stream())
                 .flatMap(row -> row.actions().stream())
                 .anyMatch(action -> action.command().equals(command));
     }
 
-    /** Starts all calls first, so that slow panels share one timeout. */
-    private List<Content> readAll() {
-        List<Supplier<Content>> calls = new ArrayList<>();
-        for (PluginService<Panel> panel : panels.all()) {
-            PluginService<Panel>.Call<Content> call = panel.start(PluginPanels::read);
-            calls.add(() -> {
-                try {
-                    return call.getOrCancel();
-                } catch (SkepException e) {
-                    return new Content(panel.owner(), List.of(), List.of(), 0, e.line());
+    private Stream<Map.Entry<PluginService<DashboardSection>, Placement>> placed() {
+        return placements.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(
+                        Comparator.comparingInt(Placement::order).thenComparing(Placement::title)));
+    }
+
+    /** Starts all calls first, so that slow sections share one timeout. */
+    private List<SectionJson.Section> read(Location location) {
+        List<Supplier<SectionJson.Section>> calls = new ArrayList<>();
+        for (PluginService<DashboardSection> service : sections.all()) {
+            try {
+                if (!placements.containsKey(service)) {
+                    placements.put(
+                            service, service.start(PluginPanels::placement).getOrCancel());
                 }
-            });
+            } catch (SkepException e) {
+                // The section may belong on any page, and may have a problem to report.
+                calls.add(() -> failure(service.owner(), e));
+            }
+        }
+        placed().forEach(entry -> {
+            Placement placement = entry.getValue();
+            placement
+                    .pageAt(location)
+                    .ifPresent(page -> calls.add(start(
+                            entry.getKey(),
+                            placement.title(),
+                            section -> new SectionJson.Section(
+                                    placement.title(),
+                                    placement.path(),
+                                    section.content(page, location.subject()),
+                                    ""))));
+        });
+        if (location.page().equals("plugins")) {
+            panels.all().forEach(panel -> calls.add(start(panel, panel.owner(), PluginPanels::read)));
         }
         return calls.stream().map(Supplier::get).toList();
     }
 
-    private static Content read(Panel panel) {
-        List<Panel.Row> rows = panel.rows();
-        List<Panel.Row> shown = List.copyOf(rows.subList(0, Math.min(rows.size(), MAX_ROWS)));
-        return new Content(
-                String.valueOf(panel.title()), List.copyOf(panel.columns()), shown, rows.size() - shown.size(), "");
+    private static Placement placement(DashboardSection section) {
+        return new Placement(String.valueOf(section.title()), Set.copyOf(section.pages()), section.order());
     }
 
-    private static Map<String, Object> panelJson(Content panel) {
-        List<Map<String, Object>> rows =
-                panel.rows().stream().map(PluginPanels::rowJson).toList();
-        return Map.of(
-                "title", panel.title(),
-                "columns", panel.columns(),
-                "rows", rows,
-                "omittedRows", panel.omittedRows(),
-                "error", panel.error());
+    private static <S> Supplier<SectionJson.Section> start(
+            PluginService<S> service, String title, Function<S, SectionJson.Section> method) {
+        PluginService<S>.Call<SectionJson.Section> call = service.start(method);
+        return () -> {
+            try {
+                return call.getOrCancel();
+            } catch (SkepException e) {
+                return failure(title, e);
+            }
+        };
     }
 
-    private static Map<String, Object> rowJson(Panel.Row row) {
-        List<String> cells = row.cells().stream().map(PluginPanels::truncate).toList();
-        List<Map<String, Object>> actions =
-                row.actions().stream().map(PluginPanels::actionJson).toList();
-        return Map.of("cells", cells, "actions", actions);
+    private static SectionJson.Section failure(String title, SkepException cause) {
+        return new SectionJson.Section(title, "", Content.EMPTY, cause.line());
     }
 
-    private static Map<String, Object> actionJson(Panel.Action action) {
-        return Map.of("label", String.valueOf(action.label()), "command", action.command());
-    }
-
-    private static String truncate(String cell) {
-        return cell.length() <= MAX_CELL_LENGTH ? cell : cell.substring(0, MAX_CELL_LENGTH) + "...";
+    private static SectionJson.Section read(Panel panel) {
+        List<DashboardSection.Row> rows = panel.rows().stream()
+                .map(row -> new DashboardSection.Row(
+                        row.cells().stream().map(Cell::of).toList(), row.actions()))
+                .toList();
+        return new SectionJson.Section(
+                String.valueOf(panel.title()), "", new Content(panel.columns(), rows, List.of(), ""), "");
     }
 }

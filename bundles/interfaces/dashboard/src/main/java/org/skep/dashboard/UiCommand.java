@@ -43,14 +43,16 @@ public final class UiCommand implements ShellCommand {
         Endpoint endpoint = new Endpoint(address.getAddress().getHostAddress(), address.getPort());
         String localUrl = "http://" + endpoint;
         Optional<String> routeUrl = Optional.ofNullable(route).flatMap(DashboardRoute::url);
+        DashboardSessionStore.Token token = sessions.createToken(session.user());
         if (routeUrl.isPresent()) {
-            session.err().println("The host name must resolve to this node. The token also works at " + localUrl);
+            String target = token.shared() ? "managers" : "this node";
+            session.err().println("The host name must resolve to " + target + ". The token also works at " + localUrl);
         } else if (!session.origin().startsWith("unix:")) {
             session.err()
                     .println("If your browser is on another computer, run this command there first: ssh -N -L "
                             + address.getPort() + ":" + endpoint + " HOST");
         }
         // The token is in the URL fragment, so it never appears in the URL of a request.
-        return Outcome.text(routeUrl.orElse(localUrl) + "/#" + sessions.createToken(session.user()));
+        return Outcome.text(routeUrl.orElse(localUrl) + "/#" + token.secret());
     }
 }

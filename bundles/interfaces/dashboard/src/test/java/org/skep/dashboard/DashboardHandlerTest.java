@@ -17,9 +17,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -31,10 +34,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.command.Role;
+import org.skep.api.monitor.Cell;
+import org.skep.api.monitor.DashboardSection;
 import org.skep.api.monitor.Panel;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.plugin.PluginServices;
 import org.skep.http.server.BlockingHttpServer;
+import org.skep.protocol.control.Content;
 import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.users.FileUsers;
 import org.skep.shell.users.NodeUsers;
@@ -54,6 +60,7 @@ class DashboardHandlerTest {
     private final List<String> executedCommands = new ArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final PluginServices<Panel> panels = new PluginServices<>(Duration.ofMinutes(1));
+    private final PluginServices<DashboardSection> sections = new PluginServices<>(Duration.ofMinutes(1));
     private FileUsers users;
     private DashboardListener listener;
     private InetSocketAddress address;
@@ -85,7 +92,7 @@ class DashboardHandlerTest {
                 null,
                 lines,
                 new ResponseBudget(),
-                new PluginPanels(panels)));
+                new PluginPanels(panels, sections)));
         address = listener.open();
     }
 
@@ -118,7 +125,8 @@ class DashboardHandlerTest {
     }
 
     private String signIn(String user) throws Exception {
-        HttpResponse<String> response = send("POST", "/enter", sessions.createToken(user), "Skep-Page", "1");
+        HttpResponse<String> response =
+                send("POST", "/enter", sessions.createToken(user).secret(), "Skep-Page", "1");
         assertThat(response.statusCode()).isEqualTo(204);
         String cookie = response.headers().firstValue("Set-Cookie").orElseThrow();
         assertThat(cookie).contains("HttpOnly", "SameSite=Strict");
@@ -143,7 +151,7 @@ class DashboardHandlerTest {
 
     @Test
     void acceptsTokenOnlyOnce() throws Exception {
-        String token = sessions.createToken("alice");
+        String token = sessions.createToken("alice").secret();
 
         assertThat(send("POST", "/enter", token, "Skep-Page", "1").statusCode()).isEqualTo(204);
         assertThat(send("POST", "/enter", token, "Skep-Page", "1").statusCode()).isEqualTo(401);
@@ -153,7 +161,8 @@ class DashboardHandlerTest {
     @CsvSource({"/live", "/logs?of=web", "/me", "/panels"})
     void rejectsUnauthenticatedRequests(String path) throws Exception {
         assertThat(send("GET", path, "").statusCode()).isEqualTo(401);
-        assertThat(send("GET", path, "", "Cookie", sessions.cookieName() + "=x").statusCode())
+        assertThat(send("GET", path, "", "Cookie", DashboardHandler.COOKIE + "=x")
+                        .statusCode())
                 .isEqualTo(401);
     }
 
@@ -242,7 +251,7 @@ class DashboardHandlerTest {
         String json = send("GET", "/panels", "", "Cookie", signIn("alice")).body();
 
         assertThat(json)
-                .contains("\"title\":\"Jobs\"", "\"cells\":[\"job499\"]", "\"omittedRows\":2")
+                .contains("\"title\":\"Jobs\"", "\"text\":\"job499\"", "\"omittedRows\":2")
                 .contains("\"command\":[\"service\",\"run\",\"job0\"]")
                 .contains("plug-in org.example.broken failed", "no rows")
                 .doesNotContain("job500");
@@ -313,5 +322,41 @@ class DashboardHandlerTest {
         users.remove("alice");
 
         assertThat(send("GET", "/me", "", "Cookie", cookie).statusCode()).isEqualTo(401);
+    }
+
+    private record SiteSection(String title, Set<Page> pages, int order) implements DashboardSection {
+
+        @Override
+        public Content content(Page page, String subject) {
+            Panel.Action action = new Panel.Action("Run", List.of("service", "run", subject));
+            List<Row> rows = Collections.nCopies(8, new Row(List.of(Cell.of(page + " " + subject)), List.of(action)));
+            return new Content(List.of("Name"), rows, List.of(), title + " has a problem");
+        }
+    }
+
+    @Test
+    void servesEachSectionOnlyOnItsPages() throws Exception {
+        sections.add("org.example.a", new SiteSection("My sites", EnumSet.allOf(DashboardSection.Page.class), 2));
+        sections.add("org.example.b", new SiteSection("Alerts", Set.of(DashboardSection.Page.OVERVIEW), 1));
+        String cookie = signIn("alice");
+
+        assertThat(send("GET", "/panels?page=overview", "", "Cookie", cookie).body())
+                .containsSubsequence("Alerts has a problem", "My sites has a problem")
+                .contains("\"omittedRows\":2", "\"path\":\"pages/my-sites\"");
+        assertThat(send("GET", "/panels?page=pages/my-sites&subject=a", "", "Cookie", cookie)
+                        .body())
+                .contains("OWN a")
+                .doesNotContain("Alerts");
+        assertThat(send(
+                                "POST",
+                                "/run?page=service&subject=web",
+                                "service\0run\0web",
+                                "Cookie",
+                                cookie,
+                                "Skep-Page",
+                                "1")
+                        .statusCode())
+                .isEqualTo(200);
+        assertThat(runStatus(cookie, "service run web")).isEqualTo(403);
     }
 }

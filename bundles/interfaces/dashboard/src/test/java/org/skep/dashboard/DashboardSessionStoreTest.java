@@ -13,7 +13,7 @@ class DashboardSessionStoreTest {
 
     @Test
     void acceptsTokenOnlyOnce() {
-        String token = sessions.createToken("alice");
+        String token = sessions.createToken("alice").secret();
 
         String visit = sessions.signIn(token).orElseThrow();
 
@@ -24,7 +24,7 @@ class DashboardSessionStoreTest {
 
     @Test
     void tokenExpiresAfterOneMinute() {
-        String token = sessions.createToken("alice");
+        String token = sessions.createToken("alice").secret();
         now = now.plusSeconds(60);
 
         assertThat(sessions.signIn(token)).isEmpty();
@@ -32,7 +32,7 @@ class DashboardSessionStoreTest {
 
     @Test
     void sessionExpiresOnlyWhenIdle() {
-        String visit = sessions.signIn(sessions.createToken("alice")).orElseThrow();
+        String visit = sessions.signIn(sessions.createToken("alice").secret()).orElseThrow();
         for (int hour = 0; hour < 48; hour += 8) {
             now = now.plus(Duration.ofHours(8));
             assertThat(sessions.findUser(visit)).contains("alice");
@@ -44,10 +44,10 @@ class DashboardSessionStoreTest {
 
     @Test
     void limitsNumberOfTokens() {
-        String first = sessions.createToken("alice");
+        String first = sessions.createToken("alice").secret();
         String last = "";
         for (int i = 0; i < 1_000; i++) {
-            last = sessions.createToken("alice");
+            last = sessions.createToken("alice").secret();
         }
 
         assertThat(sessions.signIn(first)).isEmpty();

@@ -18,6 +18,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
+import org.skep.api.text.Durations;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -55,7 +56,7 @@ public final class AlertSilence implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        Duration length = Texts.duration("--for", duration);
+        Duration length = Durations.parse("--for", duration);
         if (length.isZero() || length.compareTo(MAX_DURATION) > 0) {
             throw SkepException.user("INVALID_ARGUMENT", "invalid --for: " + duration, "use a value from 1s to 365d");
         }

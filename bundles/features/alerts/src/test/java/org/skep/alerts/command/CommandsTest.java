@@ -23,7 +23,7 @@ import org.skep.alerts.channel.Channels;
 import org.skep.alerts.channel.HttpSender;
 import org.skep.alerts.channel.NtfyChannel;
 import org.skep.alerts.monitor.AlertMetrics;
-import org.skep.alerts.monitor.AlertPanel;
+import org.skep.alerts.monitor.AlertSection;
 import org.skep.alerts.state.Alert;
 import org.skep.alerts.state.Notifier;
 import org.skep.alerts.testing.Receiver;
@@ -35,8 +35,8 @@ import org.skep.api.command.Candidates;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.monitor.DashboardSection;
 import org.skep.api.monitor.Metric;
-import org.skep.api.monitor.Panel;
 import org.skep.api.swarm.RestoreOptOut;
 import org.skep.api.swarm.Swarm;
 import org.skep.testkit.TestSwarm;
@@ -165,7 +165,9 @@ class CommandsTest {
         Condition down = new Condition("node-down", "n1", Optional.empty(), Severity.CRITICAL, "Down", Duration.ZERO);
         Alert alert = new Alert("swarm", down, Instant.EPOCH, Instant.EPOCH, true, Optional.empty(), List.of());
         swarm.swarm().update(tx -> tx.put(Alert.TYPE, alert.name(), alert));
-        Panel.Row row = new AlertPanel(swarm.swarm()).rows().get(0);
+        AlertSection section = new AlertSection(swarm.swarm());
+        DashboardSection.Row row =
+                section.content(DashboardSection.Page.OWN, "").rows().get(0);
         List<String> command = row.actions().get(0).command();
         assertThat(command).startsWith("alert", "silence");
 
@@ -173,6 +175,9 @@ class CommandsTest {
         assertThat(list(new AlertLs(swarm.swarm())))
                 .containsExactly("node-down/n1|Silenced|critical|1970-01-01T00:00:00Z||Down");
         assertThat(list(new AlertSilences(swarm.swarm())).get(0)).matches("node-down/n1\\|2030-01-01T02:.*\\|ann\\|");
+        assertThat(section.content(DashboardSection.Page.OVERVIEW, "").problem())
+                .as("a silenced alert still fires")
+                .isEqualTo("1 alert is firing");
         Metric metric = new AlertMetrics(swarm.swarm()).metrics().get(0);
         assertThat(metric.name()).isEqualTo("alert_firing");
         assertThat(metric.labels()).containsEntry("subject", "n1");

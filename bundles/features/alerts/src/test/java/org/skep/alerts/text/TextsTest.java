@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
+import org.skep.api.text.Durations;
 
 class TextsTest {
 
@@ -25,10 +26,10 @@ class TextsTest {
 
     @Test
     void parsesDurations() {
-        assertThat(Texts.duration("--for", "1d1h30m")).isEqualTo(Duration.ofMinutes(25 * 60 + 30));
-        assertThat(Texts.duration("--for", "0s")).isEqualTo(Duration.ZERO);
+        assertThat(Durations.parse("--for", "1d1h30m")).isEqualTo(Duration.ofMinutes(25 * 60 + 30));
+        assertThat(Durations.parse("--for", "0s")).isEqualTo(Duration.ZERO);
         for (String invalid : List.of("", "5", "-1h", "1m1h", "99999999999999999999d")) {
-            assertThatThrownBy(() -> Texts.duration("--for", invalid))
+            assertThatThrownBy(() -> Durations.parse("--for", invalid))
                     .isInstanceOf(SkepException.class)
                     .hasMessageContaining("invalid --for");
         }

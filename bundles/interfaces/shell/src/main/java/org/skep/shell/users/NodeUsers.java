@@ -75,6 +75,11 @@ public final class NodeUsers {
                 .reduce(UserRules::lower);
     }
 
+    /** Whether the name belongs to a swarm user, and to no local user of this node. */
+    public boolean isOnlySwarmUser(String name) {
+        return local.role(name).isEmpty() && UserRules.find(swarm(), name).isPresent();
+    }
+
     /**
      * Returns the name of the user's history file. For a swarm user, the name includes the user ID, so that a new user
      * does not inherit the history of a removed user with the same name.

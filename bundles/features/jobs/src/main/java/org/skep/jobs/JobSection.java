@@ -1,51 +1,68 @@
 package org.skep.jobs;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.skep.api.monitor.Panel;
+import org.skep.api.monitor.Cell;
+import org.skep.api.monitor.DashboardSection;
+import org.skep.api.monitor.Panel.Action;
 import org.skep.api.swarm.Swarm;
 
 /** The dashboard's table of scheduled and on-demand jobs. */
-@Component(service = Panel.class)
-public final class JobPanel implements Panel {
+@Component
+public final class JobSection implements DashboardSection {
 
     private final Swarm swarm;
 
     @Activate
-    public JobPanel(@Reference Swarm swarm) {
+    public JobSection(@Reference Swarm swarm) {
         this.swarm = swarm;
     }
 
     @Override
     public String title() {
-        return "Scheduled jobs";
+        return "Jobs";
     }
 
     @Override
-    public List<String> columns() {
-        return List.of("Job", "Schedule", "Next run", "Last run");
+    public Set<Page> pages() {
+        return Set.of(Page.OWN, Page.SERVICE);
     }
 
     @Override
-    public List<Row> rows() {
-        return Job.allLocal(swarm).stream().map(JobPanel::row).toList();
+    public int order() {
+        return 30;
+    }
+
+    @Override
+    public Content content(Page page, String subject) {
+        List<Row> rows = Job.allLocal(swarm).stream()
+                .filter(job -> subject.isEmpty() || job.name().equals(subject))
+                .map(JobSection::row)
+                .toList();
+        return new Content(List.of("Job", "Schedule", "Next run", "Last run"), rows, List.of(), "");
     }
 
     private static Row row(Job job) {
         JobOptions options = job.options();
         String schedule = (options.expression() + " " + options.timezone()).strip();
-        String lastRun = job.lastRun().map(JobText::result).orElse("");
-        return new Row(List.of(job.name(), schedule, nextRun(job), lastRun), actions(job));
+        String lastRun = job.lastRun()
+                .map(run -> JobText.result(run) + ", started " + run.startedAt())
+                .orElse("");
+        return new Row(
+                List.of(Cell.service(job.name()), Cell.of(schedule), Cell.of(nextRun(job)), Cell.of(lastRun)),
+                actions(job));
     }
 
     private static String nextRun(Job job) {
         if (job.options().suspended()) {
             return "suspended";
         }
-        return job.nextDue().map(JobText::time).orElse(job.state().error());
+        return job.nextDue().map(Instant::toString).orElse(job.state().error());
     }
 
     private static List<Action> actions(Job job) {
