@@ -2,7 +2,10 @@ package org.skep.itests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -100,6 +103,58 @@ class EncryptedNetworksIT {
         hosts.get(1).run("ip", "link", "del", "skepwg").expectSuccess();
         awaitTicks("survives the loss of the interface");
         swarm.skep("service rm sink source");
+    }
+
+    /** The download has full-size packets, which no longer fit into one packet once they are encrypted. */
+    @Test
+    void encryptsRoutesInARunningSwarm() {
+        swarm.skep("service create --detach --name site --constraint node.hostname==host2"
+                + " --route site.test:80,tls=off --publish 8080:80 web:v1");
+        Set<String> tasks = swarm.awaitRunning("site", 1);
+        execInTask("site.1", "head -c 3000000 /dev/zero >/www/large").expectSuccess();
+        assertThat(captureRoute()).matches("text [1-9]\\d*, 4789/udp [1-9]\\d*, 4790/udp \\d+");
+        CompletableFuture<Result> download =
+                CompletableFuture.supplyAsync(() -> curl(":8080/large", "--limit-rate", "300k", "-o/dev/null"));
+
+        swarm.skep("swarm update --encrypt-ingress");
+        swarm.skep("docker swarm update --task-history-limit 4");
+        SwarmFixture.eventually(
+                "the route is encrypted", () -> captureRoute().matches("text 0, 4789/udp 0, 4790/udp [1-9]\\d*"));
+        download.join().expectSuccess();
+        List<String> fragments = countFragments();
+        String largeHeader = "-HPadding: " + "x".repeat(4000);
+        curl("/large", largeHeader, "-o/dev/null").expectSuccess();
+        curl(":8080/large", largeHeader, "-o/dev/null").expectSuccess();
+
+        assertThat(countFragments()).isEqualTo(fragments);
+
+        swarm.skep("swarm update --encrypt-ingress=false");
+        SwarmFixture.eventually(
+                "the route is unencrypted", () -> !captureRoute().startsWith("text 0"));
+        assertThat(swarm.runningTasks("site")).isEqualTo(tasks);
+        swarm.skep("service rm site");
+    }
+
+    private static Result curl(String path, String... options) {
+        List<String> command =
+                new ArrayList<>(List.of("curl", "-sSf", "--noproxy", "*", "--max-time", "50", "-HHost: site.test"));
+        command.add("http://" + hosts.get(1).address() + path);
+        command.addAll(List.of(options));
+        return hosts.runExternally(new byte[0], command.toArray(String[]::new));
+    }
+
+    private static List<String> countFragments() {
+        return hosts.all().stream()
+                .map(host -> host.run("sh", "-c", "nstat -asz IpFragCreates | awk '/Frag/ { print $2 }'")
+                        .expectSuccess())
+                .toList();
+    }
+
+    private static String captureRoute() {
+        try (PacketCapture capture = PacketCapture.start(hosts.get(2), "web v1 on ")) {
+            SwarmFixture.eventually("the route responds", () -> curl("/").status() == 0);
+            return capture.stopAndSummarize();
+        }
     }
 
     private static List<String> keys() {

@@ -103,6 +103,14 @@ public record OverlayNetwork(
         return encrypted ? keyword + " " + HostSystem.WIREGUARD_LINK + " " : "";
     }
 
+    /**
+     * Whether the VXLAN interface is bound to WireGuard, and has a smaller MTU. The ingress network can be encrypted
+     * while tasks use it, so its interface stays as it is, and its entries select WireGuard.
+     */
+    public boolean boundToWireGuard() {
+        return encrypted && !ingress;
+    }
+
     /** Returns the UDP port that firewalls between the hosts see. */
     public int underlayPort() {
         return encrypted ? wireGuardPort() : port;

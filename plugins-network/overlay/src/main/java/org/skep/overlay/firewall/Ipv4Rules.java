@@ -26,6 +26,9 @@ import org.skep.overlay.routing.PolicyRouting;
  */
 final class Ipv4Rules {
 
+    /** Leaves room for the headers of TCP, VXLAN and WireGuard on an underlay with an MTU of 1450. */
+    private static final int ENCRYPTED_MSS = 1300;
+
     /**
      * The connection mark for the routing mesh. The low 16 bits identify the host on which the connection entered the
      * mesh. No other software is known to use this mark.
@@ -186,6 +189,12 @@ final class Ipv4Rules {
             // of that host.
             String fromIngress = " iifname \"" + ingress.bridge() + "\" ct direction ";
             originRules.add("ct mark 0x0" + fromIngress + "original ct mark set ether saddr map @peer_mark");
+            if (ingress.encrypted()) {
+                // Keeps the packets of new connections small enough that WireGuard's packets need no fragments.
+                originRules.add("iifname \"" + ingress.bridge() + "\" tcp flags & syn == syn tcp option maxseg size > "
+                        + ENCRYPTED_MSS + " tcp option maxseg size set " + ENCRYPTED_MSS);
+            }
+
             originRules.add(HAS_PEER_MARK + fromIngress + "reply ether daddr set ct mark & 0xffffff map @peer_mac");
         });
         addBaseChain("origin", "filter hook prerouting priority -150", originRules);

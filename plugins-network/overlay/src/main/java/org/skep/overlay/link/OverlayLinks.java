@@ -58,7 +58,7 @@ public final class OverlayLinks {
     /** Returns the MTU for tasks on the network. */
     public int mtu(OverlayNetwork overlay, Optional<Cidr> dataAddress) {
         int underlayMtu = dataAddress.flatMap(host::mtu).orElse(HostSystem.DEFAULT_MTU);
-        int overhead = overlay.encrypted() ? VXLAN_OVERHEAD + WireGuard.OVERHEAD : VXLAN_OVERHEAD;
+        int overhead = overlay.boundToWireGuard() ? VXLAN_OVERHEAD + WireGuard.OVERHEAD : VXLAN_OVERHEAD;
         return overlay.mtu().orElse(Math.min(underlayMtu, MAX_MTU) - overhead);
     }
 
@@ -81,6 +81,8 @@ public final class OverlayLinks {
      */
     public void setUp(OverlayNetwork overlay, Optional<Cidr> dataAddress) throws InterruptedException {
         loadBridgeNetfilter();
+        // All entries depend on the network's encryption, which may have changed.
+        written.remove(overlay.networkId());
         String bridge = overlay.bridge();
         String tunnel = overlay.tunnel();
         // Other hosts derive the bridge's MAC address from its IP address.
@@ -99,10 +101,10 @@ public final class OverlayLinks {
         int mtu = mtu(overlay, dataAddress);
         String localArguments = dataAddress
                 .filter(address -> overlay.encrypted() || host.mtu(address).isPresent())
-                .map(address -> "local " + address.hostAddress() + " " + overlay.deviceArgument("dev"))
+                .map(address -> "local " + address.hostAddress() + " "
+                        + (overlay.boundToWireGuard() ? overlay.deviceArgument("dev") : ""))
                 .orElse("");
         if (!tunnelMatches(overlay, mtu, localArguments)) {
-            written.remove(overlay.networkId());
             deleteInterface(tunnel);
             host.run(
                     "link add " + tunnel + " mtu " + mtu + " type vxlan id " + overlay.vni() + " dstport "
@@ -139,7 +141,7 @@ public final class OverlayLinks {
         return details.contains(" mtu " + mtu + " ")
                 && details.contains(" id " + overlay.vni() + " ")
                 && details.contains(" dstport " + overlay.port() + " ")
-                && details.contains(" dev " + HostSystem.WIREGUARD_LINK + " ") == overlay.encrypted()
+                && details.contains(" dev " + HostSystem.WIREGUARD_LINK + " ") == overlay.boundToWireGuard()
                 && (localArguments.isEmpty() ? !details.contains(" local ") : details.contains(" " + localArguments));
     }
 

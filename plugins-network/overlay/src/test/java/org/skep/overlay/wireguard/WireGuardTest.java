@@ -60,7 +60,7 @@ class WireGuardTest {
         wireGuard.detect();
         plane.ensure(map(), SAFE);
         assertThat(machine.takeCommands())
-                .contains("link set skepwg mtu 1440 up\n")
+                .contains("link set skepwg mtu 1500 up\n")
                 .contains("link add sv9100002 mtu 1390 type vxlan id 9100002 dstport 4789 local 192.0.2.1 dev skepwg ")
                 .contains("fdb replace 02:42:0a:00:02:f2 dev sv9100002 dst 192.0.2.2 via skepwg self permanent\n")
                 .contains("udp dport 4789 @th,96,24 { 9100002 } iifname != \"skepwg\" drop\n")

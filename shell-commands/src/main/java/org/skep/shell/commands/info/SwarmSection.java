@@ -108,7 +108,8 @@ record SwarmSection(
                         .field("Force Rotate", spec.getCaConfig().getForceRotate()))
                 .field("Autolock Managers", spec.getEncryptionConfig().getAutoLockManagers())
                 .field("Root Rotation In Progress", details.getRootCa().hasRootRotation())
-                .field("Restrict Operators", spec.getRestrictOperators());
+                .field("Restrict Operators", spec.getRestrictOperators())
+                .field("Encrypt Ingress", spec.getEncryptIngress());
         capacity.ifPresent(usage -> layout.group("Manager Capacity", group -> print(usage, group)));
     }
 

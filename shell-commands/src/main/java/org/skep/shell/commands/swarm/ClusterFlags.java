@@ -56,6 +56,11 @@ public final class ClusterFlags {
     @Option(names = "--restrict-operators", description = "Allow only admins to give tasks access to their hosts")
     private Boolean restrictOperators;
 
+    @Option(
+            names = "--encrypt-ingress",
+            description = "Encrypt the traffic of routes and published ports between hosts")
+    private Boolean encryptIngress;
+
     private CommandSpec command;
 
     @Spec(Spec.Target.MIXEE)
@@ -78,6 +83,7 @@ public final class ClusterFlags {
     boolean isAnySet() {
         return autolock != null
                 || restrictOperators != null
+                || encryptIngress != null
                 || certExpiry != null
                 || heartbeat != null
                 || maxSnapshots != null
@@ -92,6 +98,9 @@ public final class ClusterFlags {
         }
         if (restrictOperators != null) {
             spec.setRestrictOperators(restrictOperators);
+        }
+        if (encryptIngress != null) {
+            spec.setEncryptIngress(encryptIngress);
         }
         if (certExpiry != null) {
             spec.getCaConfigBuilder().setNodeCertExpiry(certExpiry);

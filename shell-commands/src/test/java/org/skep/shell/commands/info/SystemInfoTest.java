@@ -66,6 +66,7 @@ class SystemInfoTest {
                           Autolock Managers: false
                           Root Rotation In Progress: false
                           Restrict Operators: false
+                          Encrypt Ingress: false
                           Node Address: 10.0.0.1
                           Manager Addresses:
                            10.0.0.1:2377

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.skep.api.network.NetworkOptions;
 import org.skep.protocol.Assignment;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Network;
@@ -146,6 +147,17 @@ public final class NetworkTopology {
         }
     }
 
+    private static Network.Builder forHosts(Network network, View view) {
+        Network.Builder sent = network.toBuilder().clearMeta();
+        if (network.getSpec().getIngress()
+                && view.cluster()
+                        .filter(cluster -> cluster.getSpec().getEncryptIngress())
+                        .isPresent()) {
+            sent.getSpecBuilder().getDriverConfigBuilder().putOptions(NetworkOptions.ENCRYPTED, "");
+        }
+        return sent;
+    }
+
     private static Map<String, TopologyUpdate> networks(Node node, View view) {
         Map<String, TopologyUpdate> networks = new HashMap<>();
         for (NetworkAttachment attachment : node.getAttachmentsList()) {
@@ -154,7 +166,7 @@ public final class NetworkTopology {
             if (network.isPresent() && attachment.getAddressesCount() > 0) {
                 DualStackAddress addresses = DualStackAddress.of(attachment.getAddressesList());
                 HostNetwork hostNetwork = HostNetwork.newBuilder()
-                        .setNetwork(network.get().toBuilder().clearMeta())
+                        .setNetwork(forHosts(network.get(), view))
                         .setAddress(addresses.ipv4())
                         .setIpv6Address(addresses.ipv6())
                         .setDataPort(dataPort(view))
@@ -183,7 +195,9 @@ public final class NetworkTopology {
     private static boolean dataPortChanged(Change change) {
         return change.created()
                 || change.deleted()
-                || ((Cluster) change.before()).getVXLANUDPPort() != ((Cluster) change.after()).getVXLANUDPPort();
+                || ((Cluster) change.before()).getVXLANUDPPort() != ((Cluster) change.after()).getVXLANUDPPort()
+                || ((Cluster) change.before()).getSpec().getEncryptIngress()
+                        != ((Cluster) change.after()).getSpec().getEncryptIngress();
     }
 
     /** Returns whether the node's change affects the entries of its tasks. */

@@ -60,7 +60,7 @@ public record NodeRequirements(
                 plugins(task, view),
                 task.getNetworksList().stream()
                         .map(NetworkAttachment::getNetwork)
-                        .anyMatch(NodeRequirements::isEncrypted),
+                        .anyMatch(network -> isEncrypted(network, view)),
                 container.getSecretsCount() + container.getConfigsCount() > 0,
                 container.hasHost()
                         || task.getEndpoint().getPortsList().stream()
@@ -71,7 +71,12 @@ public record NodeRequirements(
                 placement.getPlatformsList());
     }
 
-    private static boolean isEncrypted(Network network) {
+    private static boolean isEncrypted(Network network, View view) {
+        if (network.getSpec().getIngress()) {
+            return view.cluster()
+                    .filter(cluster -> cluster.getSpec().getEncryptIngress())
+                    .isPresent();
+        }
         return network.getSpansSwarm() && network.getSpec().getDriverConfig().containsOptions(NetworkOptions.ENCRYPTED);
     }
 

@@ -92,6 +92,9 @@ public final class ClusterOperations implements ControlMethods {
                 throw ControlErrors.outOfSequence(
                         "cluster", cluster.getSpec().getAnnotations().getName());
             }
+            if (spec.getEncryptIngress() && !cluster.getSpec().getEncryptIngress()) {
+                ClusterSpecUpdater.checkCanEncrypt(store.localView().nodes().all());
+            }
             return andThen.apply(ClusterSpecUpdater.apply(cluster, spec));
         });
         return ClusterRedactor.redact(cluster(store.localView()));

@@ -1,7 +1,9 @@
 package org.skep.control.server.cluster;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.control.ClusterLimits;
 import org.skep.control.server.validation.SpecLimits;
@@ -12,6 +14,9 @@ import org.skep.protocol.CAConfig;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.EncryptionKey;
+import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
 
 /** Validates a new cluster specification and applies it to the cluster object. */
 final class ClusterSpecUpdater {
@@ -46,6 +51,24 @@ final class ClusterSpecUpdater {
                 .clearUnlockKeys()
                 .addAllUnlockKeys(unlockKeys(cluster, spec))
                 .build();
+    }
+
+    /** A node that cannot encrypt would lose its connections, or keep serving its tasks on unencrypted host ports. */
+    static void checkCanEncrypt(Collection<Node> nodes) {
+        String unable = nodes.stream()
+                .filter(node ->
+                        node.getDescription().getNetworking().getPublicKey().isEmpty()
+                                || node.getDescription().getFeatureLevel() < FeatureLevel.ENCRYPTED_INGRESS)
+                .map(Names::of)
+                .sorted()
+                .collect(Collectors.joining(", "));
+        if (!unable.isEmpty()) {
+            throw SkepException.state(
+                    "NO_ENCRYPTION",
+                    "cannot encrypt the ingress network: " + unable
+                            + " lacks overlay networks, WireGuard or this version of Skep",
+                    "\"node inspect --pretty\" shows what a host lacks");
+        }
     }
 
     private static void checkCaUnchanged(CAConfig current, CAConfig requested) {

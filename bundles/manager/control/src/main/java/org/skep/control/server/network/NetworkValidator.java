@@ -48,7 +48,8 @@ final class NetworkValidator {
         String driver = spec.getDriverConfig().getName();
         List<IPAMConfig> subnets = spec.getIpam().getConfigsList();
         if (spec.getIngress() && spec.getDriverConfig().containsOptions(NetworkOptions.ENCRYPTED)) {
-            throw invalid("an ingress network cannot be encrypted: its ports are open to everyone", "");
+            throw invalid(
+                    "an ingress network cannot be encrypted with an option", "use \"swarm update --encrypt-ingress\"");
         }
         if (!spansSwarm) {
             if (spec.getIngress()) {
