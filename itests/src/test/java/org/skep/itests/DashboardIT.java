@@ -24,6 +24,7 @@ class DashboardIT {
         node = new SkepNode(home.resolve("state"), "--runtime", "process", "--ui-addr", "127.0.0.1:0");
         node.start();
         node.init();
+        node.skep("plugin set alerts resolve-delay=0s").expectSuccess();
         node.skep("service create --detach --name lost --constraint node.labels.zone==moon x sleep 60")
                 .expectSuccess();
         String logScript = "while :; do echo '" + MARKUP + "'; sleep 1; done";
@@ -62,6 +63,21 @@ class DashboardIT {
                 .expectSuccess();
 
         browser.awaitText("The swarm is healthy");
+
+        node.skep("service create --detach --name report --on-demand --restart-condition none x false")
+                .expectSuccess();
+        node.skep("service run report").expectSuccess();
+        browser.awaitText("1 alert is firing", "job-failed/report");
+        browser.click("Jobs");
+        browser.awaitText("Run now", " ago");
+        node.skep("service rm report").expectSuccess();
+    }
+
+    @Test
+    void servicePageHasChartsWithDeploys() {
+        navigate("/services/web");
+        browser.awaitText("Resource usage", "Memory", "Revision 1");
+        browser.awaitElement(".chart canvas");
     }
 
     @Test

@@ -171,11 +171,17 @@ final class HeadlessBrowser implements AutoCloseable {
         evaluate(find + ".click()");
     }
 
+    /** Waits for an element, and returns an expression for the element. */
+    String awaitElement(String selector) {
+        String element = "document.querySelector('" + selector + "')";
+        await(selector + " is present").atMost(TIMEOUT).until(() -> evaluate("!!" + element)
+                .equals("true"));
+        return element;
+    }
+
     /** Waits for an input field, focuses it and selects its content. */
     void focus(String selector) {
-        String field = "document.querySelector('" + selector + "')";
-        await(selector + " is present").atMost(TIMEOUT).until(() -> evaluate("!!" + field)
-                .equals("true"));
+        String field = awaitElement(selector);
         evaluate(field + ".focus(), " + field + ".select()");
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,12 +15,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.skep.itests.Distribution;
 import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.BackgroundProcess;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /**
- * Compares HTTP routes with Traefik as a service, in front of the same two tasks and with the same certificate. Then
- * measures route changes in a swarm with 1,000 routes. The first host is the swarm, and the second host is the client.
+ * Compares HTTP routes with Traefik as a service, in front of the same two tasks and with the same certificate. Both
+ * write an access log. Then measures the delay of the log, and route changes in a swarm with 1,000 routes. The first
+ * host is the swarm, and the second host is the client.
  */
 public final class IngressBench {
 
@@ -55,6 +58,7 @@ public final class IngressBench {
             IngressBench bench = new IngressBench(hosts, arguments[1].equals("--quick"));
             bench.deploy(Path.of(arguments[0]));
             bench.compareThroughput();
+            bench.measureLogDelay();
             bench.measureRouteChanges();
             done = true;
         } finally {
@@ -90,7 +94,8 @@ public final class IngressBench {
         swarm.skep("service create --detach --name traefik --network bench"
                 + " --publish mode=host,target=%1$d,published=%1$d".formatted(TRAEFIK_PORT)
                 + mounts(traefik, directory) + " busybox " + traefik + " --global.checknewversion=false"
-                + " --entrypoints.https.address=:" + TRAEFIK_PORT + " --providers.file.filename=" + routes);
+                + " --accesslog.filepath=/tmp/access.log" + " --entrypoints.https.address=:" + TRAEFIK_PORT
+                + " --providers.file.filename=" + routes);
         swarm.awaitRunning("web", 2);
         for (int port : List.of(443, TRAEFIK_PORT)) {
             MultiHostBench.await(() -> responds(server.name(), "https", port));
@@ -131,6 +136,31 @@ public final class IngressBench {
                 MultiHostBench.median(traefik.stream().map(Load::rate).toList()),
                 MultiHostBench.median(skep.stream().map(Load::p99Millis).toList()),
                 MultiHostBench.median(traefik.stream().map(Load::p99Millis).toList()));
+    }
+
+    private double metric(String name) {
+        String socket = server.state().resolve("docker.sock").toString();
+        return server.run("curl", "-sS", "--unix-socket", socket, "http://skep/metrics").lines().stream()
+                .filter(line -> line.startsWith("skep_route_" + name + "_total"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
+    }
+
+    private void measureLogDelay() {
+        double lost = metric("uncounted_requests") + metric("unlogged_requests");
+        double all = metric("uncounted_requests") + metric("requests");
+        System.out.printf(Locale.ROOT, "requests missing from the counts or the log|%.2f|%%|%n", 100 * lost / all);
+        List<String> follow = server.skepd().shell().skepCommand("route logs -f -n 1");
+        try (BackgroundProcess log = BackgroundProcess.start(follow)) {
+            log.readLine();
+            List<Double> seconds = new ArrayList<>();
+            for (int round = 0; round < (quick ? 3 : 15); round++) {
+                seconds.add(MultiHostBench.timeUntil(() -> responds(server.name(), "https", 443), () -> log.readLine()
+                        .contains(" GET ")));
+            }
+            System.out.printf(
+                    Locale.ROOT, "request until it is in route logs -f, longest|%.2f|s|%n", Collections.max(seconds));
+        }
     }
 
     private Load load(int port) {

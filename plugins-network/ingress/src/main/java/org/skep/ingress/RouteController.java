@@ -9,10 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.osgi.service.component.annotations.Component;
 import org.skep.api.swarm.Controller;
+import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
 import org.skep.ingress.acme.AcmeAccount;
+import org.skep.ingress.route.Maintenance;
 import org.skep.ingress.route.ProxySettings;
 import org.skep.ingress.route.RouteTable;
 import org.skep.ingress.route.Site;
@@ -52,10 +54,21 @@ public final class RouteController implements Controller {
         Optional<ProxySettings> settings = sites.isEmpty()
                 ? Optional.empty()
                 : Optional.of(ProxySettings.desired(
-                        view, AcmeAccount.of(view).map(AcmeAccount::thumbprint).orElse("")));
-        if (!changed.isEmpty() || !obsolete.isEmpty() || !settings.equals(ProxySettings.of(view))) {
+                        view,
+                        sites,
+                        AcmeAccount.of(view).map(AcmeAccount::thumbprint).orElse("")));
+        Set<String> targets = Maintenance.targetsOf(sites);
+        List<String> unusedPages = view.resources(Maintenance.TYPE).stream()
+                .filter(page -> !targets.contains(page.value().target()))
+                .map(Resource::name)
+                .toList();
+        if (!changed.isEmpty()
+                || !obsolete.isEmpty()
+                || !unusedPages.isEmpty()
+                || !settings.equals(ProxySettings.of(view))) {
             swarm.update(tx -> {
                 obsolete.keySet().forEach(host -> tx.delete(Site.TYPE, host));
+                unusedPages.forEach(name -> tx.delete(Maintenance.TYPE, name));
                 changed.forEach(site -> tx.put(Site.TYPE, site.host(), site));
                 settings.ifPresentOrElse(
                         value -> tx.put(ProxySettings.TYPE, ProxySettings.NAME, value),

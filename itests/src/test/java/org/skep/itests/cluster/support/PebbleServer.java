@@ -14,7 +14,8 @@ public final class PebbleServer implements AutoCloseable {
     private final Path certificate;
     private final BackgroundProcess process;
 
-    public PebbleServer(VirtualHost host) throws IOException {
+    /** @param options further arguments of Pebble, such as {@code -dnsserver} */
+    public PebbleServer(VirtualHost host, String... options) throws IOException {
         this.host = host;
         certificate = host.home().resolve("pebble.crt");
         Path key = host.home().resolve("pebble.key");
@@ -28,7 +29,7 @@ public final class PebbleServer implements AutoCloseable {
                 """.formatted(certificate, key);
         Path config = Files.writeString(host.home().resolve("pebble.json"), settings);
         String log = host.home().resolve("pebble.log").toString();
-        String start = "PEBBLE_VA_NOSLEEP=1 exec pebble -config \"$0\" >\"$1\" 2>&1";
+        String start = "PEBBLE_VA_NOSLEEP=1 exec pebble -config \"$0\" " + String.join(" ", options) + " >\"$1\" 2>&1";
         List<String> command = List.of("sh", "-c", start, config.toString(), log);
         process = BackgroundProcess.start(host.command(BackgroundProcess.killedOnEof(command)));
     }

@@ -7,7 +7,9 @@ import java.security.KeyPair;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.shredzone.acme4j.Account;
 import org.shredzone.acme4j.AccountBuilder;
@@ -20,6 +22,8 @@ import org.shredzone.acme4j.Problem;
 import org.shredzone.acme4j.RenewalInfo;
 import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.Status;
+import org.shredzone.acme4j.challenge.Challenge;
+import org.shredzone.acme4j.challenge.Dns01Challenge;
 import org.shredzone.acme4j.challenge.Http01Challenge;
 import org.shredzone.acme4j.connector.Resource;
 import org.shredzone.acme4j.exception.AcmeException;
@@ -30,7 +34,7 @@ import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.certificate.Pem;
 
 /**
- * Performs the steps of orders with one host name and the HTTP-01 challenge, using acme4j. No method waits for the CA
+ * Performs the steps of orders with one host name, using acme4j. No method waits for the CA
  * to make progress.
  */
 final class AcmeClient {
@@ -95,9 +99,14 @@ final class AcmeClient {
         });
     }
 
-    void requestValidation(OrderState state) throws IOException {
+    /** Returns the value of the TXT record for the order's DNS-01 challenge. */
+    String readDnsValue(OrderState state) throws IOException {
+        return run(() -> ((Dns01Challenge) readChallenge(state.order(), Dns01Challenge.TYPE)).getDigest());
+    }
+
+    void requestValidation(OrderState state, boolean dns) throws IOException {
         run(() -> {
-            Http01Challenge challenge = readChallenge(state.order());
+            Challenge challenge = readChallenge(state.order(), dns ? Dns01Challenge.TYPE : Http01Challenge.TYPE);
             if (challenge.getStatus() == Status.PENDING) {
                 challenge.trigger();
             }
@@ -108,21 +117,28 @@ final class AcmeClient {
     /** Returns why an order is invalid. */
     String readFailure(OrderState state) throws IOException {
         Order order = state.order();
-        return run(() -> {
-            Optional<Problem> problem = readChallenge(order).getError().or(order::getError);
-            return problem.map(Problem::toString).orElse("the order has the status " + state.status());
-        });
+        return run(() -> readChallenges(order).stream()
+                .flatMap(challenge -> challenge.getError().stream())
+                .findFirst()
+                .or(order::getError)
+                .map(Problem::toString)
+                .orElse("the order has the status " + state.status()));
     }
 
-    private static Http01Challenge readChallenge(Order order) throws AcmeException, CaException {
+    private static Challenge readChallenge(Order order, String type) throws AcmeException, CaException {
+        return readChallenges(order).stream()
+                .filter(challenge -> challenge.getType().equals(type))
+                .findFirst()
+                .orElseThrow(() -> new CaException("the CA offers no " + type.toUpperCase(Locale.ROOT) + " challenge"));
+    }
+
+    private static List<Challenge> readChallenges(Order order) throws AcmeException {
+        List<Challenge> challenges = new ArrayList<>();
         for (Authorization authorization : order.getAuthorizations()) {
             authorization.fetch();
-            Optional<Http01Challenge> challenge = authorization.findChallenge(Http01Challenge.class);
-            if (challenge.isPresent()) {
-                return challenge.get();
-            }
+            challenges.addAll(authorization.getChallenges());
         }
-        throw new CaException("the CA offers no HTTP-01 challenge");
+        return challenges;
     }
 
     void finalizeOrder(OrderState state, KeyPair key) throws IOException {

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 import org.skep.api.file.IoReasons;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.Swarm;
@@ -25,6 +26,8 @@ import org.skep.ingress.certificate.CertificateInfo;
 import org.skep.ingress.certificate.CertificateStatus;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.certificate.StoredKey;
+import org.skep.ingress.dns.DnsChallenges;
+import org.skep.ingress.route.DnsSettings;
 import org.skep.ingress.route.IngressSettings;
 import org.skep.ingress.route.Tls;
 import org.skep.ingress.text.Texts;
@@ -63,17 +66,19 @@ public final class AcmeController implements Controller {
     private static final Duration ORDER_PAUSE = Duration.ofMinutes(1);
 
     private final ChallengeProbe probe;
+    private final DnsChallenges dns;
     private final Map<String, Instant> nextPolls = new HashMap<>();
     private final Map<String, Instant> probeDeadlines = new HashMap<>();
     private Optional<AcmeClient> client = Optional.empty();
     private Instant ordersPausedUntil = Instant.EPOCH;
 
     @Activate
-    public AcmeController() {
-        this(new HttpChallengeProbe());
+    public AcmeController(@Reference DnsChallenges dns) {
+        this(new HttpChallengeProbe(), dns);
     }
 
-    AcmeController(ChallengeProbe probe) {
+    AcmeController(ChallengeProbe probe, DnsChallenges dns) {
+        this.dns = dns;
         this.probe = probe;
     }
 
@@ -171,6 +176,14 @@ public final class AcmeController implements Controller {
     private boolean isReachable(Swarm swarm, SwarmView view, AcmeAccount account, CertificateInfo info)
             throws InterruptedException {
         String host = info.host();
+        if (DnsSettings.usesDns(host, view)) {
+            Optional<String> obstacle = dns.obstacle(view);
+            if (obstacle.isPresent()) {
+                Instant retry = swarm.now().plus(DNS_RETRY_DELAY);
+                updateStatus(swarm, info, status -> status.postponed(obstacle.get(), retry));
+            }
+            return obstacle.isEmpty();
+        }
         try {
             Instant deadline = probeDeadlines.getOrDefault(host, swarm.now().plus(PROBE_TIMEOUT));
             probeDeadlines.remove(host);
@@ -193,8 +206,10 @@ public final class AcmeController implements Controller {
         AcmeClient.OrderState state = acme.readOrder(order.url());
         switch (state.status()) {
             case PENDING -> {
-                if (!order.validationRequested()) {
-                    acme.requestValidation(state);
+                boolean usesDns = DnsSettings.usesDns(info.host(), swarm.localView());
+                if (!order.validationRequested()
+                        && (!usesDns || dns.publish(swarm, info.host(), order.url(), acme.readDnsValue(state)))) {
+                    acme.requestValidation(state, usesDns);
                     CertificateStatus.Order requested =
                             new CertificateStatus.Order(order.url(), order.key(), order.startedAt(), true);
                     updateStatus(swarm, info, status -> status.withOrder(requested));

@@ -17,10 +17,12 @@ import org.skep.ingress.text.Texts;
 public record CertificateInfo(
         Site site, String issuer, Optional<HostCertificate> certificate, CertificateStatus status) {
 
-    /** Returns the certificates of all sites that use TLS, sorted by host name. */
+    /** Returns the certificates of all sites that need their own certificate, sorted by host name. */
     public static List<CertificateInfo> all(SwarmView view) {
-        return Site.stored(view).stream()
-                .filter(site -> site.tls().enabled())
+        List<Site> sites = Site.stored(view);
+        SharedCertificates shared = new SharedCertificates(sites, host -> view.get(HostCertificate.TYPE, host));
+        return sites.stream()
+                .filter(site -> site.tls().enabled() && !shared.isCovered(site))
                 .map(site -> of(site, view))
                 .toList();
     }

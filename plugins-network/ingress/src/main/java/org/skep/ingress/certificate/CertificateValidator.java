@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.bouncycastle.asn1.x509.GeneralName;
+import org.skep.ingress.route.Route;
 
 /** Checks a certificate before the nodes receive it, because HAProxy does not start with an unusable certificate. */
 final class CertificateValidator {
@@ -32,7 +33,7 @@ final class CertificateValidator {
             throw new CertificateException("the private key does not belong to the first certificate");
         }
         List<String> names = dnsNames(leaf);
-        if (!names.contains(host) && !names.contains(host.replaceFirst("^[^.]+\\.", "*."))) {
+        if (!names.contains(host) && !names.contains(Route.wildcardOf(host))) {
             throw new CertificateException("the certificate is not valid for " + host);
         }
     }

@@ -18,6 +18,9 @@ import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.ingress.certificate.CertificateInfo;
 import org.skep.ingress.certificate.CertificateStatus;
+import org.skep.ingress.certificate.HostCertificate;
+import org.skep.ingress.certificate.SharedCertificates;
+import org.skep.ingress.route.Route;
 import org.skep.ingress.route.Site;
 import org.skep.ingress.route.Tls;
 import org.skep.ingress.text.Texts;
@@ -61,6 +64,12 @@ public final class CertificateRenew implements ShellCommand {
                     "cannot renew the certificate of " + name + ": the certificate comes from a secret",
                     "store the new certificate with \"secret update "
                             + site.tls().secret() + "\"");
+        }
+        if (new SharedCertificates(Site.stored(tx), host -> tx.get(HostCertificate.TYPE, host)).isCovered(site)) {
+            throw SkepException.state(
+                    "CERTIFICATE_SHARED",
+                    "cannot renew the certificate of " + name + ": the host name uses the certificate of a wildcard",
+                    "use \"certificate renew '" + Route.wildcardOf(name) + "'\"");
         }
         CertificateStatus status = CertificateInfo.of(site, tx).status();
         if (status.blockedUntil().isAfter(now)) {

@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.certificate.InternalAuthority;
 import org.skep.ingress.text.Texts;
+import org.skep.ingress.traffic.LogReceiver;
+import org.skep.ingress.traffic.Request;
 
 /**
  * Writes HAProxy's configuration. Routes are entries of maps, and select one of many identical backends, so a change of
@@ -39,7 +41,7 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
         StringBuilder text = new StringBuilder(fixedSections(socket.toString()));
         List<String> pools = List.copyOf(plan.pools().keySet());
         for (int i = 0; i < Math.max(MIN_BACKENDS, 2 * pools.size()); i++) {
-            text.append("backend " + BACKEND_PREFIX + i + "\n");
+            text.append("backend " + BACKEND_PREFIX + i + "\n" + OptionRules.BACKEND);
             if (i < pools.size()) {
                 backends.put(pools.get(i), BACKEND_PREFIX + i);
                 for (Server server : plan.pools().get(pools.get(i))) {
@@ -50,6 +52,9 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
         Files.writeString(files.config(), text);
         writeMap(files.hostMap(), plan.hosts());
         writeMap(files.routeMap(), plan.routeMap(backends));
+        for (RuleMap map : RuleMap.values()) {
+            writeMap(files.map(map), plan.optionMaps().entries().get(map));
+        }
         writeCertificates(plan.certificates());
     }
 
@@ -78,7 +83,7 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
     }
 
     private String fixedSections(String socket) throws IOException {
-        return global(socket) + defaults() + listeners() + headerRules() + routingRules() + dashboard();
+        return global(socket) + defaults() + listeners() + log() + headerRules() + routingRules() + dashboard();
     }
 
     private static String global(String socket) throws IOException {
@@ -147,7 +152,20 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
             text.append("    bind :::" + options.httpPort() + " v6only\n");
             text.append("    bind :::" + options.httpsPort() + " v6only" + tls);
         }
+        for (String subnet : options.proxyProtocolPeers()) {
+            text.append("    tcp-request connection expect-proxy layer4 if { src " + subnet + " }\n");
+        }
         return text + "    monitor-uri /.skep/health\n";
+    }
+
+    /** The kernel drops datagrams that the daemon does not read, so the proxy never waits for the daemon. */
+    private String log() throws IOException {
+        return """
+                    log %s:%s len %s format raw local0
+                    log-format "%s %s"
+                    option dontlognull
+                """.formatted(
+                LogReceiver.ADDRESS, options.httpPort(), LogReceiver.MAX_BYTES, files.logToken(), Request.LOG_FORMAT);
     }
 
     /** Also removes the spellings with underscores, which CGI and WSGI servers treat as the same headers. */
@@ -158,7 +176,13 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
                 : proxies.stream()
                         .map(subnet -> "    acl trusted src " + subnet + "\n")
                         .collect(Collectors.joining());
-        return trusted + """
+        String named = options.clientIpHeader();
+        // A client can send any first entry, so only the last entry counts.
+        String client = "    http-request set-var(txn.client) src\n"
+                + "    http-request set-var(txn.client) req.hdr_ip(" + (named.isEmpty() ? "x-forwarded-for" : named)
+                + ",-1) if trusted\n"
+                + (named.isEmpty() ? "" : "    http-request del-header " + named + " unless trusted\n");
+        return trusted + client + """
                     acl has_for req.fhdr(x-forwarded-for) -m found
                     acl has_host req.fhdr(x-forwarded-host) -m found
                     acl has_proto req.fhdr(x-forwarded-proto) -m found
@@ -185,9 +209,12 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
                     acl redirects var(txn.route),field(3,|) -m beg http
                     http-request set-var(txn.host) req.hdr(host),field(1,:),lower,rtrim(.)
                     http-request set-var(txn.site) var(txn.host),map_str(@HOSTS@)
+                    http-request set-var(txn.site) var(txn.host),regsub(^[a-z0-9_-]+[.],*.),map_str(@HOSTS@) \
+                unless known_host
                     http-request set-var(txn.path) path,regsub(//+,/,g)
-                    http-request set-var-fmt(txn.key) %[var(txn.host)]%[var(txn.path)]/
+                    http-request set-var-fmt(txn.key) %[var(txn.site),field(3,|)]%[var(txn.path)]/
                     http-request set-var(txn.route) var(txn.key),map_beg(@ROUTES@)
+                    http-request set-var(txn.address) var(txn.route),field(4,|)
                     http-request return status 200 content-type text/plain \
                 lf-string %[path,field(-1,/)].%[var(txn.site),field(2,|)] if uses_acme challenge
                     http-request return status 404 content-type text/plain \
@@ -199,6 +226,7 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
                 .replace("@HOSTS@", files.hostMap().toString())
                 .replace("@ROUTES@", files.routeMap().toString())
                 .replace("@PORT@", httpsPortSuffix(options.httpsPort())));
+        text.append(new OptionRules(files).frontend());
         for (int depth : options.stripDepths()) {
             String condition = " if { var(txn.route),field(2,|) -m str " + depth + " }\n";
             // The first field is the empty text before the first slash.

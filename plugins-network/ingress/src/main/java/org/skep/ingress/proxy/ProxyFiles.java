@@ -1,10 +1,13 @@
 package org.skep.ingress.proxy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.UUID;
+import org.skep.api.file.DurableFile;
 import org.skep.api.file.TmpfsLocations;
 import org.skep.api.node.NodeConfig;
 import org.skep.ingress.certificate.HostCertificate;
@@ -50,6 +53,10 @@ record ProxyFiles(Path directory) {
         return directory.resolve("routes.map");
     }
 
+    Path map(RuleMap map) {
+        return directory.resolve(map.fileName());
+    }
+
     Path certificateList() {
         return directory.resolve("certificates.list");
     }
@@ -65,6 +72,15 @@ record ProxyFiles(Path directory) {
     /** HAProxy cannot remove the first certificate of a list, so the first certificate is one that no site uses. */
     Path placeholderCertificate() {
         return certificates().resolve("placeholder.pem");
+    }
+
+    /** Returns the secret that starts each of the proxy's log lines, so that other local programs cannot add lines. */
+    String logToken() throws IOException {
+        Path file = directory.resolve("log-token");
+        if (!Files.exists(file)) {
+            DurableFile.write(file, UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8));
+        }
+        return Files.readString(file);
     }
 
     Path sourceAddress() {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -42,10 +44,13 @@ import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.Watch;
 import org.skep.ingress.certificate.HostCertificate;
+import org.skep.ingress.route.Maintenance;
 import org.skep.ingress.route.NodeProblem;
+import org.skep.ingress.route.Passwords;
 import org.skep.ingress.route.ProxySettings;
 import org.skep.ingress.route.Site;
 import org.skep.ingress.text.Texts;
+import org.skep.ingress.traffic.NodeTraffic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +71,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private final NodeResources resources;
     private final SwarmNetworks networks;
     private final NodeConfig config;
+    private final NodeTraffic traffic;
     private final String nodeId;
     private final String dashboardAddress;
     private final AtomicBoolean updateScheduled = new AtomicBoolean();
@@ -76,10 +82,12 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         return created;
     });
 
-    // The first three fields are null until the node has received the resources.
+    // The first five fields are null until the node has received the resources.
     private volatile List<ProxySettings> settings;
     private volatile List<Site> sites;
     private volatile Map<String, HostCertificate> certificates;
+    private volatile List<Passwords> passwords;
+    private volatile List<Maintenance> maintenance;
     private volatile Optional<String> driverSource = Optional.empty();
     private volatile Optional<NetworkMap> appliedMap = Optional.empty();
     private volatile boolean departed;
@@ -90,13 +98,16 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private Optional<Haproxy> haproxy = Optional.empty();
     private Optional<ProxyPlan> applied = Optional.empty();
     private boolean failed;
+    private boolean lacksLog;
 
     @Activate
     public ProxyManager(
             @Reference NodeResources resources,
             @Reference SwarmNetworks networks,
             @Reference SwarmMembership membership,
-            @Reference NodeConfig config) {
+            @Reference NodeConfig config,
+            @Reference NodeTraffic traffic) {
+        this.traffic = traffic;
         this.resources = resources;
         this.networks = networks;
         this.config = config;
@@ -110,6 +121,8 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     void start() {
         watch(ProxySettings.TYPE, all -> settings = values(all));
         watch(Site.TYPE, all -> sites = values(all));
+        watch(Passwords.TYPE, all -> passwords = values(all));
+        watch(Maintenance.TYPE, all -> maintenance = values(all));
         watch(HostCertificate.TYPE, all -> {
             certificates = all.stream().collect(Collectors.toMap(Resource::name, Resource::value));
         });
@@ -209,7 +222,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
             LOG.warn("HAProxy has ended, does not respond, or uses a program or library that has been replaced");
             applied = Optional.empty();
         }
-        if (failed || applied.isEmpty() && selectedSettings().isPresent()) {
+        if (failed || lacksLog || applied.isEmpty() && selectedSettings().isPresent()) {
             update();
         }
     }
@@ -232,7 +245,9 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
 
     private void update() {
         updateScheduled.set(false);
-        if (!departed && (settings == null || sites == null || certificates == null || !networks.isCurrent())) {
+        boolean received =
+                Stream.of(settings, sites, certificates, passwords, maintenance).allMatch(Objects::nonNull);
+        if (!departed && !(received && networks.isCurrent())) {
             return;
         }
         NetworkMap map = networks.now();
@@ -259,7 +274,10 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private Optional<String> serve(ProxySettings selected, NetworkMap map) throws IOException, InterruptedException {
         List<Site> current = sites;
         TaskServers servers = new TaskServers(map, sourceAddress());
-        ProxyPlan plan = ProxyPlan.of(selected, current, certificates, servers, dashboardAddress);
+        OptionMaps options = OptionMaps.of(current, passwords, maintenance);
+        ProxyPlan plan = ProxyPlan.of(selected, current, certificates, options, servers, dashboardAddress);
+        Optional<String> logProblem = traffic.listen(selected.httpPort(), files().logToken());
+        lacksLog = logProblem.isPresent();
         if (!applied.equals(Optional.of(plan))) {
             haproxy().apply(plan);
             applied = Optional.of(plan);
@@ -269,10 +287,13 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
                 .filter(binding -> binding.route().port() != 0 && servers.hasUnreachableTask(binding.serviceId()))
                 .findFirst()
                 .map(binding -> "cannot reach the tasks of service " + binding.serviceName()
-                        + ", because this host has no overlay networks");
+                        + ", because this host has no overlay networks")
+                .or(() -> logProblem);
     }
 
     private Optional<String> stop() throws IOException {
+        traffic.stopListening();
+        lacksLog = false;
         applied = Optional.empty();
         if (haproxy.isPresent() || TmpfsLocations.isAvailable()) {
             haproxy().stop();

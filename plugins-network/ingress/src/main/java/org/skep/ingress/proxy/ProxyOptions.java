@@ -9,4 +9,10 @@ import java.util.List;
  * @param dashboard the address and port of this node's dashboard; empty if the dashboard has no fixed port
  */
 record ProxyOptions(
-        int httpPort, int httpsPort, List<String> trustedProxies, List<Integer> stripDepths, String dashboard) {}
+        int httpPort,
+        int httpsPort,
+        List<String> trustedProxies,
+        List<String> proxyProtocolPeers,
+        String clientIpHeader,
+        List<Integer> stripDepths,
+        String dashboard) {}

@@ -2,9 +2,11 @@ package org.skep.ingress.proxy;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.skep.ingress.certificate.HostCertificate;
+import org.skep.ingress.certificate.SharedCertificates;
 import org.skep.ingress.route.ProxySettings;
 import org.skep.ingress.route.Site;
 import org.skep.ingress.route.Tls;
@@ -12,7 +14,9 @@ import org.skep.ingress.route.Tls;
 /**
  * The desired state of this node's proxy.
  *
- * @param hosts {@code SCHEME|THUMBPRINT} by host name. The thumbprint is a hyphen unless the host uses ACME.
+ * @param hosts {@code SCHEME|THUMBPRINT|HOST|PATHS} by host name. The scheme is {@code pending} until a site with TLS
+ *     has a certificate. The thumbprint is a hyphen unless the host uses ACME. The last field is {@code checked} for
+ *     {@link OptionMaps#checkedHosts}.
  * @param routes the actions by {@code HOST/PATH/}. The final slash makes a prefix match whole segments.
  * @param pools the servers by {@link RouteAction#pool}
  * @param certificates the certificates by host name
@@ -22,25 +26,29 @@ record ProxyPlan(
         Map<String, String> hosts,
         Map<String, RouteAction> routes,
         Map<String, Set<Server>> pools,
-        Map<String, HostCertificate> certificates) {
+        Map<String, HostCertificate> certificates,
+        OptionMaps optionMaps) {
 
     static ProxyPlan of(
             ProxySettings settings,
             List<Site> sites,
             Map<String, HostCertificate> available,
+            OptionMaps optionMaps,
             TaskServers servers,
             String dashboard) {
         Map<String, String> hosts = new TreeMap<>();
         Map<String, RouteAction> routes = new TreeMap<>();
         Map<String, Set<Server>> pools = new TreeMap<>();
         Map<String, HostCertificate> certificates = new TreeMap<>();
+        SharedCertificates shared = new SharedCertificates(sites, name -> Optional.ofNullable(available.get(name)));
         for (Site site : sites) {
-            boolean https = site.tls().enabled() && available.containsKey(site.host());
-            if (https) {
-                certificates.put(site.host(), available.get(site.host()));
-            }
+            Optional<String> certificate = shared.nameFor(site);
+            certificate.ifPresent(name -> certificates.put(name, available.get(name)));
+            String scheme = certificate.isPresent() ? "https" : site.tls().enabled() ? "pending" : "http";
+            String paths = optionMaps.checkedHosts().contains(site.host()) ? "checked" : "-";
             String thumbprint = site.tls().equals(Tls.ACME) ? settings.accountThumbprint() : "";
-            hosts.put(site.host(), (https ? "https|" : "http|") + (thumbprint.isEmpty() ? "-" : thumbprint));
+            hosts.put(
+                    site.host(), String.join("|", scheme, thumbprint.isEmpty() ? "-" : thumbprint, site.host(), paths));
             for (Site.Binding binding : site.bindings()) {
                 RouteAction action = RouteAction.of(binding);
                 routes.put(binding.route().address() + "/", action);
@@ -56,8 +64,14 @@ record ProxyPlan(
                 .sorted()
                 .toList();
         ProxyOptions options = new ProxyOptions(
-                settings.httpPort(), settings.httpsPort(), settings.trustedProxies(), stripDepths, dashboard);
-        return new ProxyPlan(options, hosts, routes, pools, certificates);
+                settings.httpPort(),
+                settings.httpsPort(),
+                settings.trustedProxies(),
+                settings.proxyProtocolPeers(),
+                settings.clientIpHeader(),
+                stripDepths,
+                dashboard);
+        return new ProxyPlan(options, hosts, routes, pools, certificates, optionMaps);
     }
 
     /** @param backends the name of each pool's backend */

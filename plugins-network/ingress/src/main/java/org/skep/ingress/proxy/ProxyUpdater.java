@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -52,6 +53,13 @@ final class ProxyUpdater {
         });
         // Add before the maps change, and remove afterwards, so that every route always has its servers.
         enableServers(socket, desired, servers);
+        // A route gets its options before the route is served, and an option gets its users and clients first.
+        Map<RuleMap, Map<String, String>> options = plan.optionMaps().entries();
+        Map<RuleMap, Map<String, String>> oldOptions = new EnumMap<>(RuleMap.class);
+        for (RuleMap map : List.of(RuleMap.PASSWORDS, RuleMap.CLIENTS, RuleMap.PATHS, RuleMap.OPTIONS)) {
+            oldOptions.put(map, readMap(socket, files.map(map)));
+            putEntries(socket, files.map(map), oldOptions.get(map), options.get(map));
+        }
         updateMap(socket, files.routeMap(), routes, plan.routeMap(backends));
         disableServers(socket, desired.keySet(), servers);
         // The map of hosts enables the redirects to HTTPS, so the certificates come first.
@@ -59,6 +67,9 @@ final class ProxyUpdater {
         addCertificates(socket, plan, loaded);
         updateMap(socket, files.hostMap(), readMap(socket, files.hostMap()), plan.hosts());
         removeCertificates(socket, plan, loaded);
+        for (RuleMap map : RuleMap.values()) {
+            removeEntries(socket, files.map(map), oldOptions.get(map), options.get(map));
+        }
         return true;
     }
 
@@ -150,12 +161,22 @@ final class ProxyUpdater {
 
     private static void updateMap(
             AdminSocket socket, Path map, Map<String, String> current, Map<String, String> desired) throws IOException {
+        putEntries(socket, map, current, desired);
+        removeEntries(socket, map, current, desired);
+    }
+
+    private static void putEntries(
+            AdminSocket socket, Path map, Map<String, String> current, Map<String, String> desired) throws IOException {
         for (Map.Entry<String, String> entry : desired.entrySet()) {
             if (!entry.getValue().equals(current.get(entry.getKey()))) {
                 String verb = current.containsKey(entry.getKey()) ? "set" : "add";
                 socket.change(verb + " map " + map + " " + entry.getKey() + " " + entry.getValue(), "");
             }
         }
+    }
+
+    private static void removeEntries(
+            AdminSocket socket, Path map, Map<String, String> current, Map<String, String> desired) throws IOException {
         for (String key : current.keySet()) {
             if (!desired.containsKey(key)) {
                 socket.change("del map " + map + " " + key, "");

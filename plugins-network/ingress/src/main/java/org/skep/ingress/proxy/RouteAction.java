@@ -8,12 +8,12 @@ import org.skep.ingress.route.Site;
 
 /**
  * What the proxy does with the requests of a route. The map of routes stores the action as
- * {@code BACKEND|STRIP|REDIRECT|POOL}, with a hyphen for a missing field.
+ * {@code BACKEND|STRIP|REDIRECT|ADDRESS|POOL}, with a hyphen for a missing field.
  *
  * @param pool identifies the service, ports and protocols; {@link #NONE} for a redirect and for the dashboard
  * @param redirect the target of a redirect, or {@link #NONE}
  */
-record RouteAction(String pool, int strippedSegments, String redirect) {
+record RouteAction(String address, String pool, int strippedSegments, String redirect) {
 
     static final String NONE = "-";
 
@@ -23,7 +23,11 @@ record RouteAction(String pool, int strippedSegments, String redirect) {
                 .map(form -> ":" + form.port() + (form.h2c() ? ":h2c" : ""))
                 .collect(Collectors.joining());
         String pool = route.port() == 0 ? NONE : binding.serviceId() + targets;
-        return new RouteAction(pool, route.strippedSegments(), route.redirect().isEmpty() ? NONE : route.redirect());
+        return new RouteAction(
+                route.address(),
+                pool,
+                route.strippedSegments(),
+                route.redirect().isEmpty() ? NONE : route.redirect());
     }
 
     boolean hasPool() {
@@ -33,7 +37,13 @@ record RouteAction(String pool, int strippedSegments, String redirect) {
     /** @param backends the name of each pool's backend */
     String toMapValue(Map<String, String> backends) {
         String otherBackend = redirect.equals(NONE) ? HaproxyConfig.DASHBOARD_BACKEND : NONE;
-        return backends.getOrDefault(pool, otherBackend) + "|" + strippedSegments + "|" + redirect + "|" + pool;
+        return String.join(
+                "|",
+                backends.getOrDefault(pool, otherBackend),
+                Integer.toString(strippedSegments),
+                redirect,
+                address,
+                pool);
     }
 
     static String backendOf(String mapValue) {

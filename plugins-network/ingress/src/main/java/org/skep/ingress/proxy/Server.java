@@ -1,5 +1,7 @@
 package org.skep.ingress.proxy;
 
+import org.skep.ingress.text.Texts;
+
 /**
  * A task as a server of HAProxy.
  *
@@ -7,9 +9,12 @@ package org.skep.ingress.proxy;
  */
 record Server(String taskId, String address, int port, String source, boolean h2c) {
 
-    /** Returns a name that changes with the task's address and protocol, so an existing server needs no change. */
+    /**
+     * Returns a name that changes with the task's address and protocol, so an existing server needs no change. Clients
+     * of sticky routes see the name, so the address is a digest.
+     */
     String name() {
-        return taskId + "-" + address + "-" + port + (h2c ? "-h2c" : "");
+        return taskId + "-" + Texts.digest(address + " " + port + " " + h2c).substring(0, 8);
     }
 
     /**

@@ -30,6 +30,22 @@ public final class IngressSettings implements Settings {
             new Setting("acme-eab-id", "", "Key ID for external account binding", false);
     public static final Setting ACME_EAB_KEY =
             new Setting("acme-eab-key", "", "HMAC key for external account binding, in base64url", true);
+    public static final Setting ACME_CHALLENGE =
+            new Setting("acme-challenge", "http", "Challenge for names without a wildcard: http or dns", false);
+    public static final Setting CLIENT_IP_HEADER =
+            new Setting("client-ip-header", "", "Header in which trusted proxies name the client", false);
+    public static final Setting DNS_PROVIDER =
+            new Setting("dns-provider", "", "Provider for DNS-01, such as cloudflare, httpreq or rfc2136", false);
+    public static final Setting DNS_OPTIONS =
+            new Setting("dns-options", "", "Options of the DNS provider, as KEY=VALUE, separated by commas", true);
+    public static final Setting DNS_RESOLVERS =
+            new Setting("dns-resolvers", "", "Resolvers for DNS-01, as IP[:PORT], separated by commas", false);
+    public static final Setting DNS_WAIT =
+            new Setting("dns-wait", "", "Time to wait for a TXT record, instead of querying the name servers", false);
+    public static final Setting DNS_ZONE =
+            new Setting("dns-zone", "", "Zone of the TXT records, instead of looking up the zone", false);
+    public static final Setting PROXY_PROTOCOL =
+            new Setting("proxy-protocol", "", "Subnets that send the PROXY protocol, separated by commas", false);
     public static final Setting DASHBOARD = new Setting("dashboard", "", "Route of the dashboard", false);
     public static final Setting HTTP_PORT = new Setting("http-port", "80", "Port for HTTP", false);
     public static final Setting HTTPS_PORT = new Setting("https-port", "443", "Port for HTTPS", false);
@@ -57,8 +73,8 @@ public final class IngressSettings implements Settings {
         return List.of(httpPort(view), httpsPort(view));
     }
 
-    public static List<String> trustedProxies(SwarmView view) {
-        return parseSubnets(view.setting(TRUSTED_PROXIES));
+    static List<String> subnets(SwarmView view, Setting setting) {
+        return parseSubnets(setting, view.setting(setting));
     }
 
     public static Optional<Route> dashboard(SwarmView view) {
@@ -71,14 +87,22 @@ public final class IngressSettings implements Settings {
     public List<Setting> settings() {
         return List.of(
                 ACME_CA_SECRET,
+                ACME_CHALLENGE,
                 ACME_DIRECTORY,
                 ACME_EAB_ID,
                 ACME_EAB_KEY,
                 ACME_EMAIL,
+                CLIENT_IP_HEADER,
                 DASHBOARD,
+                DNS_OPTIONS,
+                DNS_PROVIDER,
+                DNS_RESOLVERS,
+                DNS_WAIT,
+                DNS_ZONE,
                 HTTP_PORT,
                 HTTPS_PORT,
                 NODE_LABEL,
+                PROXY_PROTOCOL,
                 TRUSTED_PROXIES);
     }
 
@@ -88,6 +112,8 @@ public final class IngressSettings implements Settings {
             validatePort(setting, value);
         } else if (setting.equals(ACME_DIRECTORY)) {
             require(isHttpsUrl(value), setting, value, "an https URL");
+        } else if (setting.equals(ACME_CHALLENGE)) {
+            require(value.matches("http|dns"), setting, value, "http or dns");
         } else if (!value.isEmpty()) {
             validateOptional(setting, value);
         }
@@ -101,7 +127,14 @@ public final class IngressSettings implements Settings {
         } else if (setting.equals(NODE_LABEL)) {
             require(value.matches("[^\\s=]+=[^=]*"), setting, value, "KEY=VALUE");
         } else if (setting.equals(TRUSTED_PROXIES)) {
-            parseSubnets(value);
+            parseSubnets(setting, value);
+        } else if (setting.equals(PROXY_PROTOCOL)) {
+            parseSubnets(setting, value);
+            OlderNodes.requireNone(swarm.localView(), "PROXY protocol headers");
+        } else if (setting.equals(CLIENT_IP_HEADER)) {
+            require(value.matches("[A-Za-z][A-Za-z0-9-]{0,62}"), setting, value, "the name of a header");
+        } else if (setting.name().startsWith("dns-")) {
+            DnsSettings.validate(setting, value);
         } else if (setting.equals(DASHBOARD)) {
             RouteValidator.checkDashboard(RouteParser.parseDashboard(value), swarm.localView());
         }
@@ -118,14 +151,14 @@ public final class IngressSettings implements Settings {
         }
     }
 
-    private static List<String> parseSubnets(String value) {
+    private static List<String> parseSubnets(Setting setting, String value) {
         List<String> subnets = new ArrayList<>();
         for (String part : value.split(",")) {
             String text = part.strip();
             if (!text.isEmpty()) {
                 Cidr subnet = Cidr.parse(text)
                         .or(() -> Cidr.parseAddress(text))
-                        .orElseThrow(() -> invalid(TRUSTED_PROXIES, text, "an IP address or a subnet"));
+                        .orElseThrow(() -> invalid(setting, text, "an IP address or a subnet"));
                 subnets.add(subnet.network().toString());
             }
         }
@@ -149,13 +182,13 @@ public final class IngressSettings implements Settings {
         }
     }
 
-    private static void require(boolean valid, Setting setting, String value, String expected) {
+    static void require(boolean valid, Setting setting, String value, String expected) {
         if (!valid) {
             throw invalid(setting, value, expected);
         }
     }
 
-    private static SkepException invalid(Setting setting, String value, String expected) {
+    static SkepException invalid(Setting setting, String value, String expected) {
         String shown = setting.secret() ? "the value" : Texts.quote(value);
         return SkepException.user(
                 "INVALID_ARGUMENT", "invalid " + setting.name() + ": " + shown + " is not " + expected, "");

@@ -9,6 +9,7 @@ import org.skep.api.swarm.SwarmView;
 /**
  * The settings that the nodes' proxies need. The resource exists only while the swarm has a route.
  *
+ * @param clientIpHeader the header in which trusted proxies name the client; empty for {@code X-Forwarded-For}
  * @param accountThumbprint the thumbprint of the ACME account's key; empty if there is no account yet
  * @param nodeIds the nodes that run the proxy, unless all nodes do
  */
@@ -16,6 +17,8 @@ public record ProxySettings(
         int httpPort,
         int httpsPort,
         List<String> trustedProxies,
+        List<String> proxyProtocolPeers,
+        String clientIpHeader,
         String accountThumbprint,
         boolean allNodes,
         List<String> nodeIds) {
@@ -29,24 +32,29 @@ public record ProxySettings(
         return view.get(TYPE, NAME);
     }
 
-    public static ProxySettings desired(SwarmView view, String thumbprint) {
+    public static ProxySettings desired(SwarmView view, List<Site> sites, String thumbprint) {
         String label = view.setting(IngressSettings.NODE_LABEL);
-        return new ProxySettings(
-                IngressSettings.httpPort(view),
-                IngressSettings.httpsPort(view),
-                IngressSettings.trustedProxies(view),
-                thumbprint,
-                label.isEmpty(),
-                label.isEmpty() ? List.of() : nodesWithLabel(label, view));
-    }
-
-    private static List<String> nodesWithLabel(String label, SwarmView view) {
-        String[] keyAndValue = label.split("=", 2);
-        return view.nodes().stream()
-                .filter(node -> keyAndValue[1].equals(node.labels().get(keyAndValue[0])))
+        boolean anyVersion = OlderNodes.canServe(sites, view);
+        boolean allNodes = label.isEmpty() && anyVersion;
+        List<String> nodeIds = view.nodes().stream()
+                .filter(node -> !allNodes && hasLabel(node, label) && (anyVersion || OlderNodes.isCurrent(node)))
                 .map(NodeInfo::id)
                 .sorted()
                 .toList();
+        return new ProxySettings(
+                IngressSettings.httpPort(view),
+                IngressSettings.httpsPort(view),
+                IngressSettings.subnets(view, IngressSettings.TRUSTED_PROXIES),
+                IngressSettings.subnets(view, IngressSettings.PROXY_PROTOCOL),
+                view.setting(IngressSettings.CLIENT_IP_HEADER),
+                thumbprint,
+                allNodes,
+                nodeIds);
+    }
+
+    static boolean hasLabel(NodeInfo node, String label) {
+        String[] keyAndValue = label.split("=", 2);
+        return label.isEmpty() || keyAndValue[1].equals(node.labels().get(keyAndValue[0]));
     }
 
     public boolean selects(String nodeId) {

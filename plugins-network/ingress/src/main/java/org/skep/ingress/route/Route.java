@@ -6,6 +6,7 @@ import org.skep.api.swarm.ServiceOption;
 /**
  * One validated value of {@code --route}.
  *
+ * @param host a host name, or a wildcard such as {@code *.example.com}
  * @param path empty, or a prefix that starts with a slash and does not end with a slash
  * @param port the port of the tasks; 0 for a redirect and for the dashboard
  * @param h2c whether the proxy uses cleartext HTTP/2 to the tasks
@@ -13,7 +14,14 @@ import org.skep.api.swarm.ServiceOption;
  * @param tls empty if the route does not choose the host's certificate
  */
 public record Route(
-        String host, String path, int port, boolean h2c, boolean stripPrefix, String redirect, Optional<Tls> tls) {
+        String host,
+        String path,
+        int port,
+        boolean h2c,
+        boolean stripPrefix,
+        String redirect,
+        Optional<Tls> tls,
+        RouteOptions options) {
 
     public static final ServiceOption OPTION = ServiceOption.list(
                     "route", "ROUTE", "HTTP route to the tasks, as HOST[/PATH]:PORT[,KEY=VALUE...]")
@@ -22,6 +30,15 @@ public record Route(
     /** Returns the host and the path, which identify the route. */
     public String address() {
         return host + path;
+    }
+
+    public static boolean isWildcard(String host) {
+        return host.startsWith("*.");
+    }
+
+    /** Returns the wildcard that covers a host name. */
+    public static String wildcardOf(String host) {
+        return host.replaceFirst("^[^.]+\\.", "*.");
     }
 
     /** Returns the number of path segments that the proxy removes. */

@@ -1,5 +1,6 @@
 package org.skep.ingress.route;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -8,6 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
+import org.skep.api.network.Cidr;
 import org.skep.ingress.text.Texts;
 
 /**
@@ -20,8 +22,21 @@ public final class RouteParser {
     private static final int MAX_HOST_LENGTH = 253;
     private static final int MAX_PORT = 65_535;
 
-    private static final List<String> KEYS =
-            List.of("host", "path", "target", "protocol", "strip-prefix", "redirect", "tls");
+    private static final List<String> KEYS = List.of(
+            "host",
+            "path",
+            "target",
+            "protocol",
+            "strip-prefix",
+            "redirect",
+            "tls",
+            "auth",
+            "allow",
+            "rate-limit",
+            "max-body",
+            "sticky",
+            "hsts",
+            "log");
     private static final List<String> DASHBOARD_KEYS = List.of("host", "tls");
 
     private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
@@ -33,8 +48,12 @@ public final class RouteParser {
     private static final Pattern REDIRECT = Pattern.compile("(https?://)?([^/:]+)(?::([^/]*))?(/.*)?");
     private static final Pattern SECRET = Pattern.compile("secret:([A-Za-z0-9][A-Za-z0-9_.-]*)");
 
+    private static final Pattern RATE = Pattern.compile("([1-9][0-9]{0,5})/s");
+    private static final Pattern SIZE = Pattern.compile("([1-9][0-9]{0,8})(?:([kmg])i?)?b?");
+
     private final String text;
     private final Map<String, String> fields = new HashMap<>();
+    private final List<String> allowed = new ArrayList<>();
 
     private RouteParser(String text) {
         this.text = text;
@@ -60,6 +79,9 @@ public final class RouteParser {
         if (route.tls().equals(Optional.of(Tls.OFF))) {
             throw parser.invalid("the dashboard requires TLS", "use tls=internal for a private name");
         }
+        if (Route.isWildcard(route.host())) {
+            throw parser.invalid("the dashboard cannot have a wildcard", "use one host name");
+        }
         return route;
     }
 
@@ -83,14 +105,16 @@ public final class RouteParser {
             }
         }
         Optional<Tls> tls = field("tls").map(this::tls);
+        String host = field("host").orElse("");
         Route route = new Route(
-                host(field("host").orElse("")),
+                Route.isWildcard(host) ? "*." + host(host.substring(2)) : host(host),
                 path(field("path").orElse("")),
                 field("target").map(this::port).orElse(0),
                 choice("protocol", "http", "h2c"),
                 choice("strip-prefix", "false", "true"),
                 field("redirect").map(target -> redirect(target, tls)).orElse(""),
-                tls);
+                tls,
+                options());
         checkNoLoop(route);
         return route;
     }
@@ -113,7 +137,9 @@ public final class RouteParser {
         if (!keys.contains(key)) {
             throw invalid("unknown key " + Texts.quote(key), "the keys are " + String.join(", ", keys));
         }
-        if (fields.putIfAbsent(key, value) != null) {
+        if (key.equals("allow")) {
+            allowed.add(subnet(value));
+        } else if (fields.putIfAbsent(key, value) != null) {
             throw invalid("the " + key + " is given twice", "");
         }
     }
@@ -127,7 +153,8 @@ public final class RouteParser {
         if (host.length() > MAX_HOST_LENGTH || !HOST.matcher(host).matches()) {
             throw invalid(
                     Texts.quote(value) + " is not a host name",
-                    "use letters, digits, hyphens and dots; wildcards and IP addresses are not supported");
+                    "use letters, digits, hyphens and dots; a route may start with '*.',"
+                            + " but cannot have an IP address");
         }
         return host;
     }
@@ -156,6 +183,47 @@ public final class RouteParser {
             throw invalid("unknown " + key + " " + Texts.quote(value), "use " + defaultValue + " or " + other);
         }
         return value.equals(other);
+    }
+
+    private RouteOptions options() {
+        return new RouteOptions(
+                field("auth")
+                        .map(value ->
+                                match(SECRET, "auth", value, "secret:NAME").group(1))
+                        .orElse(""),
+                allowed,
+                field("rate-limit")
+                        .map(value -> Integer.parseInt(match(RATE, "rate-limit", value, "a rate such as 10/s")
+                                .group(1)))
+                        .orElse(0),
+                field("max-body").map(this::size).orElse(0L),
+                choice("sticky", "false", "true"),
+                choice("hsts", "false", "true"),
+                choice("log", "true", "false"));
+    }
+
+    /** Units are powers of 1024, as in Docker's flags. */
+    private long size(String value) {
+        Matcher size = match(SIZE, "max-body", value.toLowerCase(Locale.ROOT), "a size such as 512k or 10M");
+        int power = size.group(2) == null ? 0 : "kmg".indexOf(size.group(2)) + 1;
+        return Long.parseLong(size.group(1)) << (10 * power);
+    }
+
+    private String subnet(String value) {
+        return Cidr.parse(value)
+                .or(() -> Cidr.parseAddress(value))
+                .map(subnet -> subnet.network().toString())
+                .orElseThrow(() -> invalid(
+                        Texts.quote(value) + " is not an IP address or a subnet",
+                        "repeat the key allow for each subnet"));
+    }
+
+    private Matcher match(Pattern pattern, String key, String value, String expected) {
+        Matcher matcher = pattern.matcher(value);
+        if (!matcher.matches()) {
+            throw invalid("unknown " + key + " " + Texts.quote(value), "use " + expected);
+        }
+        return matcher;
     }
 
     private Tls tls(String value) {

@@ -2,10 +2,12 @@ package org.skep.ingress.route;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.ServiceInfo;
@@ -31,6 +33,7 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
         List<Ignored> ignored = new ArrayList<>();
         List<Candidate> candidates = new ArrayList<>();
         for (ServiceInfo service : view.services()) {
+            int ignoredBefore = ignored.size();
             for (String text : service.effectiveDefinition().values(Route.OPTION)) {
                 try {
                     RouteValidator.checkMode(service.effectiveDefinition());
@@ -41,6 +44,9 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
                 } catch (SkepException e) {
                     ignored.add(new Ignored(service.name(), Texts.line(text), e.getMessage()));
                 }
+            }
+            if (ignored.size() > ignoredBefore) {
+                keepProtectedRoutes(service, served.values(), candidates);
             }
         }
         // Add the served routes first, so that a conflicting label cannot take over a running site.
@@ -57,6 +63,18 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
             }
         }
         return new RouteTable(sites.build(), List.copyOf(ignored));
+    }
+
+    /** An invalid route may be a mistyped protected route, whose requests would otherwise go to a shorter prefix. */
+    private static void keepProtectedRoutes(
+            ServiceInfo service, Collection<Site.Binding> served, List<Candidate> candidates) {
+        Set<String> declared =
+                candidates.stream().map(candidate -> key(candidate.binding())).collect(Collectors.toSet());
+        served.stream()
+                .filter(binding -> binding.serviceId().equals(service.id())
+                        && binding.route().options().protects())
+                .filter(binding -> !declared.contains(key(binding)))
+                .forEach(binding -> candidates.add(new Candidate(binding, true, service.createdAt())));
     }
 
     /** Uses the name of the service, because the ID changes when a backup is restored. */

@@ -18,6 +18,9 @@ public final class RouteValidator {
         for (String text : service.values(Route.OPTION)) {
             Route route = RouteParser.parse(text);
             sites.add(new Site.Binding("", service.name(), route));
+            if (!OlderNodes.canServe(route) && !isServed(route, view)) {
+                OlderNodes.requireNone(view, "wildcards and the options of routes");
+            }
             view.get(Site.TYPE, route.host()).ifPresent(site -> checkKeepsTls(service.name(), route, site, others));
         }
         checkPorts(IngressSettings.ports(view), List.of(service));
@@ -25,6 +28,10 @@ public final class RouteValidator {
         if (ProxySettings.of(view).isEmpty()) {
             checkPorts(IngressSettings.ports(view), others);
         }
+    }
+
+    private static boolean isServed(Route route, SwarmView view) {
+        return Site.routes(view.get(Site.TYPE, route.host()).stream().toList()).anyMatch(route::equals);
     }
 
     /** A service that joins a running site must not replace or remove the site's certificate. */

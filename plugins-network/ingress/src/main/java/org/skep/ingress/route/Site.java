@@ -59,4 +59,8 @@ public record Site(String host, Tls tls, List<Binding> bindings) {
     public static List<Site> stored(SwarmView view) {
         return view.resources(TYPE).stream().map(Resource::value).toList();
     }
+
+    public static Stream<Route> routes(List<Site> sites) {
+        return sites.stream().flatMap(site -> site.bindings().stream()).map(Binding::route);
+    }
 }

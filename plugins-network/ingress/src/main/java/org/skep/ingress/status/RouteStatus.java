@@ -4,9 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.TaskInfo;
 import org.skep.ingress.certificate.CertificateInfo;
+import org.skep.ingress.certificate.HostCertificate;
+import org.skep.ingress.certificate.SharedCertificates;
+import org.skep.ingress.route.Maintenance;
+import org.skep.ingress.route.Passwords;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.route.RouteTable;
 import org.skep.ingress.route.Site;
@@ -15,17 +20,29 @@ import org.skep.ingress.route.TargetProbe;
 /** A route as users see it. */
 public record RouteStatus(String address, String service, String target, String tls, String status) {
 
+    public static final String READY = "Ready";
+    public static final String MAINTENANCE = "Maintenance";
+
     /** Returns the served routes, sorted by host name and path, followed by the ignored routes. */
     public static List<RouteStatus> all(SwarmView view, TargetProbe probe) {
         RouteTable table = RouteTable.of(view);
         Set<Site.Binding> closed = probe.findClosed(
                 table.sites().stream().flatMap(site -> site.bindings().stream()).toList());
         List<RouteStatus> routes = new ArrayList<>();
+        Set<String> inMaintenance =
+                Maintenance.all(view).stream().map(Maintenance::target).collect(Collectors.toSet());
+        SharedCertificates shared = new SharedCertificates(table.sites(), host -> view.get(HostCertificate.TYPE, host));
         for (Site site : table.sites()) {
-            Optional<String> certificateProblem = certificateProblem(site, view);
+            Optional<String> certificateProblem = site.tls().enabled() && !shared.isCovered(site)
+                    ? certificateProblem(CertificateInfo.of(site, view))
+                    : Optional.empty();
             for (Site.Binding binding : site.bindings()) {
-                String status = certificateProblem.orElse("Ready");
-                if (isMissingTasks(binding, view)) {
+                String status = passwordProblem(binding.route(), view)
+                        .or(() -> certificateProblem)
+                        .orElse(READY);
+                if (Maintenance.targetsOf(binding.route()).stream().anyMatch(inMaintenance::contains)) {
+                    status = MAINTENANCE;
+                } else if (isMissingTasks(binding, view)) {
                     status = "No running task";
                 } else if (closed.contains(binding)) {
                     status = "No task accepts connections on port "
@@ -42,15 +59,20 @@ public record RouteStatus(String address, String service, String target, String 
         return routes;
     }
 
-    private static Optional<String> certificateProblem(Site site, SwarmView view) {
-        if (!site.tls().enabled()) {
-            return Optional.empty();
-        }
-        CertificateInfo info = CertificateInfo.of(site, view);
+    private static Optional<String> certificateProblem(CertificateInfo info) {
         if (!info.error().isEmpty()) {
             return Optional.of("Certificate error: " + info.error());
         }
         return info.certificate().isEmpty() ? Optional.of("Waiting for a certificate") : Optional.empty();
+    }
+
+    private static Optional<String> passwordProblem(Route route, SwarmView view) {
+        return Optional.of(route.options().authSecret())
+                .filter(secret -> !secret.isEmpty())
+                .flatMap(secret -> view.get(Passwords.TYPE, secret))
+                .map(Passwords::error)
+                .filter(error -> !error.isEmpty())
+                .map(error -> "Refuses all requests: " + error);
     }
 
     private static boolean isMissingTasks(Site.Binding binding, SwarmView view) {

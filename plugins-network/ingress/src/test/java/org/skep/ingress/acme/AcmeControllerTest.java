@@ -16,6 +16,7 @@ import org.skep.ingress.certificate.CertificateInfo;
 import org.skep.ingress.certificate.CertificateStatus;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.command.CertificateRenew;
+import org.skep.ingress.dns.DnsChallenges;
 import org.skep.ingress.monitor.IngressConditions;
 import org.skep.ingress.route.IngressSettings;
 import org.skep.ingress.route.Route;
@@ -37,12 +38,14 @@ class AcmeControllerTest {
         swarm.set(IngressSettings.ACME_DIRECTORY, ca.url("directory"));
         swarm.start(new RouteController());
         swarm.start(new CertificateController());
-        swarm.start(new AcmeController((host, port, thumbprint) -> {
-            if (!resolves) {
-                throw new UnknownHostException(host);
-            }
-            return responds;
-        }));
+        swarm.start(new AcmeController(
+                (host, port, thumbprint) -> {
+                    if (!resolves) {
+                        throw new UnknownHostException(host);
+                    }
+                    return responds;
+                },
+                new DnsChallenges()));
     }
 
     @AfterEach
@@ -214,5 +217,14 @@ class AcmeControllerTest {
 
         swarm.advance(Duration.ofMinutes(1));
         assertThat(info().certificate()).isPresent();
+    }
+
+    @Test
+    void wildcardNamesTheMissingDnsProviderWithoutAnOrder() {
+        swarm.deploy(TestService.replicated("web", 1).option(Route.OPTION, "*.example.com:80"));
+        swarm.advance(ORDER_TIME);
+
+        assertThat(info().error()).contains("requires a DNS provider", "dns-provider=NAME");
+        assertThat(ca.orders).isEmpty();
     }
 }

@@ -10,6 +10,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.runtime.PublishedPort;
 
@@ -67,6 +69,16 @@ final class EchoTask implements AutoCloseable {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Closing a connection with unread data would reset the connection. */
+    private static void skipBody(String head, BufferedReader in) throws IOException {
+        Matcher length = Pattern.compile("content-length: ([0-9]+)").matcher(head);
+        if (length.find()) {
+            in.skip(Long.parseLong(length.group(1)));
+        } else if (head.contains("transfer-encoding: chunked")) {
+            readHead(in);
+        }
+    }
+
     private void serve(Socket connection) {
         try (connection) {
             BufferedReader in = reader(connection);
@@ -82,8 +94,10 @@ final class EchoTask implements AutoCloseable {
                 // Keep the response open until the client leaves.
                 in.transferTo(Writer.nullWriter());
             } else {
+                skipBody(head, in);
                 String body = name + " received " + head;
-                write(connection, "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: " + body.length());
+                String status = head.startsWith("GET /fail") ? "500 Failed" : "200 OK";
+                write(connection, "HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Length: " + body.length());
                 for (String line : head.split("\n")) {
                     if (line.startsWith("x-echo-")) {
                         write(connection, "\r\n" + line);

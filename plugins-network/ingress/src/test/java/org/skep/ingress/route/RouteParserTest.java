@@ -15,7 +15,8 @@ class RouteParserTest {
 
     @Test
     void bothFormsDescribeTheSameRoute() {
-        Route expected = new Route("shop.example.com", "/api/v1", 9000, true, true, "", Optional.of(Tls.OFF));
+        Route expected =
+                new Route("shop.example.com", "/api/v1", 9000, true, true, "", Optional.of(Tls.OFF), RouteOptions.NONE);
         String options = ",protocol=h2c,strip-prefix=true,tls=off";
 
         assertThat(RouteParser.parse("Shop.Example.com/api/v1/:9000" + options)).isEqualTo(expected);
@@ -41,7 +42,13 @@ class RouteParserTest {
             a.test:65536                 | '65536' is not a port
             https://a.test:80            | a route is not a URL
             :80                          | '' is not a host name
-            *.a.test:80                  | is not a host name
+            x.*.a.test:80                | is not a host name
+            *a.test:80                   | is not a host name
+            a.test,redirect=*.b.test     | is not a host name
+            a.test:80,auth=hunter2       | unknown auth
+            a.test:80,allow=10.0.0.0/33  | is not an IP address or a subnet
+            a.test:80,rate-limit=0/s     | unknown rate-limit
+            a.test:80,max-body=1x        | unknown max-body
             10.0.0.1:80                  | is not a host name
             a..test:80                   | is not a host name
             -a.test:80                   | is not a host name
@@ -89,5 +96,15 @@ class RouteParserTest {
                 .extracting(Tls::defaultFor)
                 .containsOnly(Tls.INTERNAL);
         assertThat(Tls.defaultFor("shop.example.com")).isEqualTo(Tls.ACME);
+    }
+
+    @Test
+    void readsOptions() {
+        Route route = RouteParser.parse("*.A.test:80,auth=secret:users,allow=10.1.2.3/8,allow=::1,rate-limit=5/s,"
+                + "max-body=10MB,sticky=true,hsts=true,log=false");
+
+        assertThat(route.host()).isEqualTo("*.a.test");
+        assertThat(route.options())
+                .isEqualTo(new RouteOptions("users", List.of("10.0.0.0/8", "::1/128"), 5, 10 << 20, true, true, true));
     }
 }

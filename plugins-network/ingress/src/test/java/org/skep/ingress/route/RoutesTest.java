@@ -6,19 +6,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.Setting;
 import org.skep.api.swarm.TaskInfo;
+import org.skep.ingress.PasswordController;
 import org.skep.ingress.RouteController;
 import org.skep.ingress.RouteExtension;
+import org.skep.ingress.command.RouteMaintenance;
+import org.skep.ingress.command.RouteTargets;
 import org.skep.ingress.status.RouteStatus;
 import org.skep.testkit.TestService;
 import org.skep.testkit.TestSwarm;
+import picocli.CommandLine;
 
 class RoutesTest {
 
@@ -220,5 +228,98 @@ class RoutesTest {
 
         assertThatThrownBy(() -> settings.validate(setting, value))
                 .hasMessageStartingWith("invalid " + name + ": " + (setting.secret() ? "the value" : "'" + value));
+    }
+
+    @Test
+    void mistypedOptionKeepsTheRouteProtected() {
+        swarm.deploy(routed("web", "a.test:80 a.test/admin:80,auth=secret:users"));
+        swarm.deploy(routed("web", "a.test:80 a.test/admin:80,auht=secret:users"));
+        assertThat(served()).containsExactly("a.test web", "a.test/admin web");
+
+        swarm.deploy(routed("web", "a.test:80"));
+        assertThat(served()).containsExactly("a.test web");
+    }
+
+    @Test
+    void nodeOfAnOlderVersionServesNoRouteWithOptions() {
+        String old = swarm.addNode("old");
+        swarm.setFeatureLevel(old, 2);
+        swarm.deploy(routed("web", "a.test:80"));
+        assertThat(ProxySettings.of(swarm.view()).orElseThrow().selects(old)).isTrue();
+        TestService protectedService = routed("web", "a.test:80,allow=10.0.0.0/8");
+        assertThatThrownBy(() -> extension.validate(protectedService.definition(), List.of()))
+                .hasMessageContaining("Skep on old does not support");
+
+        swarm.deploy(protectedService);
+        assertThat(ProxySettings.of(swarm.view()).orElseThrow().nodeIds())
+                .hasSize(1)
+                .doesNotContain(old);
+        assertThat(NodeProblem.describeAll(swarm.view()))
+                .singleElement()
+                .asString()
+                .contains("node old", "upgrade");
+
+        swarm.setFeatureLevel(old, 3);
+        assertThat(ProxySettings.of(swarm.view()).orElseThrow().selects(old)).isTrue();
+    }
+
+    @Test
+    void statusNamesAnUnusableSecretWithoutItsContent() {
+        swarm.start(new PasswordController());
+        swarm.deploy(routed("web", "a.test:80,tls=off,auth=secret:users"));
+        swarm.runTasks("web");
+        Supplier<String> status =
+                () -> RouteStatus.all(swarm.view(), probe).get(0).status();
+        assertThat(status.get()).isEqualTo("Refuses all requests: cannot use secret users: there is no such secret");
+
+        swarm.setSecret("users", "\uFEFFann:one\r\n\r\nbob:two:2\r\n");
+        assertThat(status.get()).isEqualTo("Ready");
+        Passwords stored = swarm.view().get(Passwords.TYPE, "users").orElseThrow();
+        assertThat(stored)
+                .isEqualTo(Passwords.of("users", Optional.of(new SecretValue("ann:one\nbob:two:2")), stored.salt()));
+
+        Map<String, String> causes = Map.of(
+                "ann:one\nhunter2", "line 2 is not user:password",
+                "ann:$apr1$hunter2", "store the password itself",
+                "a\0n\0n\0:\0hunter2", "save the file as UTF-8");
+        causes.forEach((content, cause) -> {
+            swarm.setSecret("users", content);
+            assertThat(status.get()).contains(cause).doesNotContain("hunter2");
+        });
+    }
+
+    @Test
+    void maintenanceSurvivesADeployAndEndsWithItsRoute() throws InterruptedException {
+        swarm.deploy(routed("web", "a.test:80,tls=off a.test/api:80"));
+        maintenance("A.test");
+        swarm.deploy(routed("web", "a.test:80,tls=off a.test/api:80").image("other"));
+        assertThat(RouteStatus.all(swarm.view(), probe))
+                .extracting(RouteStatus::status)
+                .containsOnly("Maintenance");
+        assertThatThrownBy(() -> maintenance("--off", "a.test/api")).hasMessageContaining("on for all of a.test");
+        assertThatThrownBy(() -> maintenance("b.test")).hasMessageContaining("no such route");
+
+        maintenance("a.test/api");
+        maintenance("--off", "a.test");
+        assertThat(Maintenance.all(swarm.view())).isEmpty();
+
+        maintenance("a.test");
+        swarm.removeService("web");
+        assertThat(Maintenance.all(swarm.view())).isEmpty();
+    }
+
+    private void maintenance(String... arguments) throws InterruptedException {
+        RouteMaintenance command = new RouteMaintenance(swarm.swarm());
+        CommandLine.IFactory factory = new CommandLine.IFactory() {
+            @Override
+            public <K> K create(Class<K> type) throws Exception {
+                return type.equals(RouteTargets.class)
+                        ? type.cast(new RouteTargets(swarm.swarm()))
+                        : CommandLine.defaultFactory().create(type);
+            }
+        };
+        new CommandLine(command, factory).parseArgs(arguments);
+        command.run(null);
+        swarm.settle();
     }
 }

@@ -124,7 +124,7 @@ final class ServiceOptionKeys {
         return values.stream().distinct().collect(Collectors.joining(" "));
     }
 
-    /** Reads a scalar, or converts a mapping to {@code key=value,key=value}. */
+    /** Reads a scalar, or converts a mapping to {@code key=value,key=value}. A list repeats its key. */
     private static Optional<String> readText(YamlNode value, ValuePath where) {
         if (!(value instanceof Mapping mapping)) {
             return ScalarParser.STRING.read(value, where);
@@ -132,11 +132,13 @@ final class ServiceOptionKeys {
         List<String> pairs = new ArrayList<>();
         mapping.fields().forEach((key, field) -> {
             ValuePath child = where.child(key, field.value().position());
-            String text = ScalarParser.STRING.read(field.value(), child).orElse("");
-            if (text.contains(",")) {
-                child.error(ProblemCollector.quote(text) + " must not contain a comma");
-            } else if (!text.isEmpty()) {
-                pairs.add(key + "=" + text);
+            for (YamlNode item : field.value() instanceof Sequence list ? list.items() : List.of(field.value())) {
+                String text = ScalarParser.STRING.read(item, child).orElse("");
+                if (text.contains(",")) {
+                    child.error(ProblemCollector.quote(text) + " must not contain a comma");
+                } else if (!text.isEmpty()) {
+                    pairs.add(key + "=" + text);
+                }
             }
         });
         return Optional.of(String.join(",", pairs));

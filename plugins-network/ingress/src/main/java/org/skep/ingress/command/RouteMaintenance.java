@@ -1,0 +1,90 @@
+package org.skep.ingress.command;
+
+import java.util.Map;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.SkepException;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Requires;
+import org.skep.api.command.Role;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmTransaction;
+import org.skep.ingress.route.Maintenance;
+import org.skep.ingress.route.OlderNodes;
+import org.skep.ingress.route.Site;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code route maintenance}: turns the maintenance page of a host name or a route on or off. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("route maintenance")
+@Requires(Role.OPERATOR)
+@Command(name = "maintenance", description = "Respond with a maintenance page instead of using the tasks")
+public final class RouteMaintenance implements ShellCommand {
+
+    private static final int MAX_MESSAGE_LENGTH = 500;
+
+    @Parameters(
+            paramLabel = "HOST[/PATH]",
+            description = "A host name with all its routes, or one route",
+            completionCandidates = RouteTargets.class)
+    private String argument;
+
+    @Option(names = "--message", paramLabel = "TEXT", description = "Text of the page")
+    private String message = "Please try again later.";
+
+    @Option(names = "--off", description = "Use the tasks again")
+    private boolean off;
+
+    private final Swarm swarm;
+
+    @Activate
+    public RouteMaintenance(@Reference Swarm swarm) {
+        this.swarm = swarm;
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        if (message.isBlank() || message.length() > MAX_MESSAGE_LENGTH) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT",
+                    "invalid --message: the text has " + message.strip().length() + " characters",
+                    "use 1 to " + MAX_MESSAGE_LENGTH + " characters");
+        }
+        String target = RouteTargets.normalize(argument);
+        swarm.update(tx -> change(tx, target));
+        return Outcome.text(target + ": the maintenance page is " + (off ? "off" : "on"));
+    }
+
+    private void change(SwarmTransaction tx, String target) {
+        if (!Maintenance.targetsOf(Site.stored(tx)).contains(target)) {
+            throw RouteTargets.notFound(target);
+        }
+        String host = target.split("/", 2)[0];
+        if (!off) {
+            OlderNodes.requireNone(tx, "maintenance pages");
+            tx.put(
+                    Maintenance.TYPE,
+                    Maintenance.nameOf(target),
+                    new Maintenance(target, message.replaceAll("\\p{Cntrl}", " ")));
+        } else if (!host.equals(target)
+                && tx.get(Maintenance.TYPE, Maintenance.nameOf(host)).isPresent()) {
+            throw SkepException.state(
+                    "HOST_IN_MAINTENANCE",
+                    "cannot turn off the maintenance page of " + target + ": the page is on for all of " + host,
+                    "use \"route maintenance --off " + host + "\"");
+        } else {
+            Maintenance.all(tx).stream()
+                    .map(Maintenance::target)
+                    .filter(other -> other.equals(target) || (host.equals(target) && other.startsWith(host + "/")))
+                    .forEach(other -> tx.delete(Maintenance.TYPE, Maintenance.nameOf(other)));
+        }
+        tx.event("maintenance", target, Map.of("state", off ? "off" : "on"));
+    }
+}

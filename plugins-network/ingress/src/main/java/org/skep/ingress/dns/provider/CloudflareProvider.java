@@ -1,0 +1,83 @@
+package org.skep.ingress.dns.provider;
+
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Component;
+import org.shredzone.acme4j.toolbox.JSON;
+import org.shredzone.acme4j.toolbox.JSONBuilder;
+import org.skep.api.network.DnsProvider;
+import org.skep.api.swarm.SecretValue;
+
+/** Uses Cloudflare's API, with a token that may read the zone and edit its DNS records. */
+@Component
+public final class CloudflareProvider implements DnsProvider {
+
+    private static final int TTL_SECONDS = 120;
+
+    @Override
+    public String name() {
+        return "cloudflare";
+    }
+
+    @Override
+    public void add(TxtRecord record, Map<String, String> options) throws IOException {
+        JsonEndpoint api = api(new ProviderOptions(options));
+        String records = recordsPath(api, record);
+        if (find(api, records, record).isEmpty()) {
+            JSONBuilder body = new JSONBuilder()
+                    .put("type", "TXT")
+                    .put("name", withoutDot(record.name()))
+                    .put("content", "\"" + record.value() + "\"")
+                    .put("ttl", TTL_SECONDS);
+            api.send("POST", records, body.toString());
+        }
+    }
+
+    @Override
+    public void remove(TxtRecord record, Map<String, String> options) throws IOException {
+        JsonEndpoint api = api(new ProviderOptions(options));
+        String records = recordsPath(api, record);
+        for (String id : find(api, records, record)) {
+            api.send("DELETE", records + "/" + encode(id), "");
+        }
+    }
+
+    private static JsonEndpoint api(ProviderOptions options) throws IOException {
+        return new JsonEndpoint(
+                options.find("CLOUDFLARE_BASE_URL").orElse("https://api.cloudflare.com/client/v4"),
+                new SecretValue("Bearer " + options.require("CF_DNS_API_TOKEN")));
+    }
+
+    private static String recordsPath(JsonEndpoint api, TxtRecord record) throws IOException {
+        JSON zone = list(api, "/zones?name=" + encode(withoutDot(record.zone())))
+                .findFirst()
+                .orElseThrow(() -> new IOException("the token has no access to the zone " + record.zone()));
+        return "/zones/" + encode(zone.get("id").asString()) + "/dns_records";
+    }
+
+    /** Returns the IDs of the records with the value. */
+    private static List<String> find(JsonEndpoint api, String records, TxtRecord record) throws IOException {
+        return list(api, records + "?type=TXT&name=" + encode(withoutDot(record.name())))
+                .filter(found ->
+                        found.get("content").asString().replace("\"", "").equals(record.value()))
+                .map(found -> found.get("id").asString())
+                .toList();
+    }
+
+    private static Stream<JSON> list(JsonEndpoint api, String path) throws IOException {
+        return JSON.parse(api.send("GET", path, "")).get("result").asArray().stream()
+                .map(JSON.Value::asObject);
+    }
+
+    private static String withoutDot(String name) {
+        return name.substring(0, name.length() - 1);
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,2 @@
+/** The built-in DNS providers. */
+package org.skep.ingress.dns.provider;

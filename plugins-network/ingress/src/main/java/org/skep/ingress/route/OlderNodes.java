@@ -1,0 +1,51 @@
+package org.skep.ingress.route;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import org.skep.api.SkepException;
+import org.skep.api.swarm.NodeInfo;
+import org.skep.api.swarm.SwarmView;
+
+/**
+ * Nodes of version 0.2 would ignore the options of a route, and serve a protected route to everyone. Options are
+ * refused while the swarm has such a node, and such a node that joins later runs no proxy.
+ */
+public final class OlderNodes {
+
+    private static final int REQUIRED_LEVEL = 3;
+
+    private OlderNodes() {}
+
+    public static boolean isCurrent(NodeInfo node) {
+        return node.featureLevel() >= REQUIRED_LEVEL;
+    }
+
+    static boolean canServe(Route route) {
+        return route.options().equals(RouteOptions.NONE) && !Route.isWildcard(route.host());
+    }
+
+    static boolean canServe(List<Site> sites, SwarmView view) {
+        return Site.routes(sites).allMatch(OlderNodes::canServe)
+                && Maintenance.all(view).isEmpty()
+                && view.setting(IngressSettings.PROXY_PROTOCOL).isEmpty();
+    }
+
+    /** Omits the nodes that have not reported their version yet. */
+    static List<NodeInfo> in(SwarmView view) {
+        return view.nodes().stream()
+                .filter(node ->
+                        !isCurrent(node) && !node.down() && !node.hostname().isEmpty())
+                .toList();
+    }
+
+    /** @param feature the name of the feature, in the plural */
+    public static void requireNone(SwarmView view, String feature) {
+        String names = in(view).stream().map(NodeInfo::hostname).collect(Collectors.joining(", "));
+        if (!names.isEmpty()) {
+            throw SkepException.state(
+                    "OLDER_NODES",
+                    "Skep on " + names + " does not support " + feature + " yet",
+                    "upgrade all nodes first");
+        }
+    }
+}

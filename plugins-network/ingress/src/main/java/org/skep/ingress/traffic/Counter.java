@@ -1,0 +1,44 @@
+package org.skep.ingress.traffic;
+
+import java.util.Arrays;
+
+/** Adds up {@link Counts}. Not thread-safe. */
+final class Counter {
+
+    private final long[] byClass = new long[5];
+    private final long[] byLatency = new long[Counts.LATENCY_LIMITS.size() + 1];
+    private long errors;
+    private long connectionErrors;
+    private long latencyMillis;
+
+    void add(Request.Observed observed) {
+        byClass[Math.min(observed.request().status() / 100, byClass.length) - 1]++;
+        errors += observed.isError() ? 1 : 0;
+        connectionErrors += observed.connectionError() ? 1 : 0;
+        if (!observed.request().task().equals(Request.NONE)) {
+            int bucket = 0;
+            while (bucket < byLatency.length - 1 && observed.latencyMillis() > Counts.LATENCY_LIMITS.get(bucket)) {
+                bucket++;
+            }
+            byLatency[bucket]++;
+            latencyMillis += observed.latencyMillis();
+        }
+    }
+
+    void add(Counts counts) {
+        Arrays.setAll(byClass, i -> byClass[i] + counts.byClass().get(i));
+        Arrays.setAll(byLatency, i -> byLatency[i] + counts.byLatency().get(i));
+        errors += counts.errors();
+        connectionErrors += counts.connectionErrors();
+        latencyMillis += counts.latencyMillis();
+    }
+
+    Counts counts() {
+        return new Counts(
+                Arrays.stream(byClass).boxed().toList(),
+                errors,
+                connectionErrors,
+                Arrays.stream(byLatency).boxed().toList(),
+                latencyMillis);
+    }
+}

@@ -1,0 +1,121 @@
+package org.skep.ingress.traffic;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.skep.api.file.IoReasons;
+import org.skep.api.node.Departure;
+import org.skep.api.node.NodeConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes the requests of this node's proxy to the counters and the access log. Thread-safe. */
+@Component(
+        service = {NodeTraffic.class, Departure.class},
+        immediate = true)
+public final class NodeTraffic implements Departure {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeTraffic.class);
+    private static final long FLUSH_MILLIS = 500;
+
+    private final TrafficCounters counters = new TrafficCounters(() -> System.nanoTime() / 1_000_000);
+    private final AccessLog log;
+    private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread thread = new Thread(work, "skep-access-log");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private Optional<LogReceiver> receiver = Optional.empty();
+
+    @Activate
+    public NodeTraffic(@Reference NodeConfig config) {
+        this(config.stateDir());
+    }
+
+    public NodeTraffic(Path stateDir) {
+        log = new AccessLog(stateDir.resolve("access-log"), InstantSource.system());
+    }
+
+    /** Applies the age limit while there are no requests. */
+    @Activate
+    void start() {
+        writer.scheduleWithFixedDelay(log::flush, 1, 60, TimeUnit.MINUTES);
+    }
+
+    @Deactivate
+    public synchronized void close() {
+        stopListening();
+        writer.shutdownNow();
+        log.flush();
+    }
+
+    /** Starts to receive the proxy's log, unless that has happened. Returns why the log cannot be received. */
+    public synchronized Optional<String> listen(int port, String token) {
+        if (writer.isShutdown()
+                || receiver.filter(current -> current.matches(port, token)).isPresent()) {
+            return Optional.empty();
+        }
+        stopListening();
+        try {
+            receiver = Optional.of(new LogReceiver(port, token, this::add));
+            receiver.get().start();
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("cannot count requests: cannot listen on " + LogReceiver.ADDRESS + ":" + port + "/udp: "
+                    + IoReasons.of(e));
+        }
+    }
+
+    public synchronized void stopListening() {
+        try {
+            if (receiver.isPresent()) {
+                receiver.get().close();
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot close the port of the proxy's log: {}", IoReasons.of(e));
+        }
+        receiver = Optional.empty();
+    }
+
+    private void add(String line) {
+        Request.observe(line, System.currentTimeMillis()).ifPresent(observed -> {
+            counters.add(observed);
+            if (observed.logged() && log.append(observed.request())) {
+                writer.schedule(log::flush, FLUSH_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        });
+    }
+
+    @Override
+    public void depart() {
+        try {
+            stopListening();
+            log.delete();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete the access log", e);
+        }
+    }
+
+    TrafficCounters counters() {
+        return counters;
+    }
+
+    AccessLog log() {
+        return log;
+    }
+
+    /** Returns how many requests were neither counted nor logged; empty if this node runs no proxy. */
+    synchronized OptionalLong uncounted() throws IOException {
+        return receiver.isPresent() ? OptionalLong.of(receiver.get().dropped()) : OptionalLong.empty();
+    }
+}

@@ -1,0 +1,150 @@
+package org.skep.ingress.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.skep.api.testing.Eventually;
+import org.skep.ingress.route.Maintenance;
+import org.skep.ingress.traffic.Counts;
+import org.skep.ingress.traffic.LogFilter;
+import org.skep.ingress.traffic.LogQuery;
+import org.skep.ingress.traffic.LogReceiver;
+import org.skep.ingress.traffic.NodeTraffic;
+import org.skep.ingress.traffic.Request;
+import org.skep.ingress.traffic.TrafficMetrics;
+import org.skep.ingress.traffic.TrafficQuery;
+
+/** Follows requests from HAProxy to the counters and the access log. */
+class RequestLogTest extends HaproxyFixture {
+
+    private NodeTraffic traffic;
+
+    @BeforeEach
+    void listen() throws IOException {
+        traffic = new NodeTraffic(directory);
+        files.create();
+        assertThat(traffic.listen(httpPort, files.logToken())).isEmpty();
+    }
+
+    @AfterEach
+    void close() {
+        traffic.close();
+    }
+
+    private List<Request> awaitLog(int count) throws Exception {
+        LogQuery.Arguments all =
+                new LogQuery.Arguments(new LogFilter("", Instant.EPOCH, List.of()), Optional.empty(), 100);
+        LogQuery query = new LogQuery(traffic);
+        Eventually.eventually(
+                count + " requests are logged",
+                () -> query.handle(all).requests().size() >= count);
+        return query.handle(all).requests();
+    }
+
+    private Counts counts(String route) {
+        return new TrafficQuery(traffic)
+                .handle(new TrafficQuery.Arguments(Duration.ofMinutes(1)))
+                .routes()
+                .get(route);
+    }
+
+    @Test
+    void logsEachRequestWithItsTaskOrReason() throws Exception {
+        route("none", "a.test/down:80");
+        route("web", "a.test/secret:80,allow=192.0.2.1");
+        route("web", "closed.test:80");
+        route("web", "quiet.test:80,log=false");
+        maintenance = List.of(new Maintenance("closed.test", "Later"));
+        apply();
+
+        get("quiet.test", "/");
+        get("a.test", "/x?token=hunter2");
+        get("a.test", "/fail");
+        get("a.test", "/down");
+        get("a.test", "/secret");
+        get("closed.test", "/");
+        get("b.test", "/y");
+
+        assertThat(awaitLog(6))
+                .extracting(line -> String.join(
+                                " ",
+                                line.client(),
+                                line.method(),
+                                line.host(),
+                                line.path(),
+                                line.status() + "",
+                                line.task(),
+                                line.reason())
+                        .strip())
+                .containsExactlyInAnyOrder(
+                        "127.0.0.1 GET a.test /x 200 first",
+                        "127.0.0.1 GET a.test /fail 500 first",
+                        "127.0.0.1 GET a.test /down 503 - no task accepted the connection",
+                        "127.0.0.1 GET a.test /secret 403 - client not allowed",
+                        "127.0.0.1 GET closed.test / 503 - maintenance",
+                        "127.0.0.1 GET b.test /y 404 - no route");
+        assertThat(counts("a.test").byClass()).containsExactly(0L, 1L, 0L, 0L, 1L);
+        assertThat(counts("a.test/down").connectionErrors()).isEqualTo(1);
+        assertThat(counts("closed.test").errors()).isZero();
+        assertThat(counts("quiet.test").requests()).isEqualTo(1);
+    }
+
+    @Test
+    void requestsAndOtherProgramsCannotForgeLines() throws Exception {
+        apply();
+        try (DatagramSocket other = new DatagramSocket()) {
+            byte[] line =
+                    "x 1.1.1.1 1.1.1.1 200 1 1 -- - - a.test a.test GET /forged".getBytes(StandardCharsets.US_ASCII);
+            other.send(new DatagramPacket(line, line.length, new InetSocketAddress(LogReceiver.ADDRESS, httpPort)));
+        }
+        get("a.test", "/\u001b[2J");
+        get("a b\u001b.test", "/");
+        get("a.test", "/%0a%1b");
+
+        assertThat(awaitLog(3)).hasSize(3).allSatisfy(request -> assertThat(
+                        request.method() + request.host() + request.path())
+                .matches("[!-~]+")
+                .doesNotContain("forged"));
+    }
+
+    @Test
+    void countsEveryRequestAcrossAReload() throws Exception {
+        apply();
+        List<Path> sockets = sockets();
+        try (Socket open = connect(httpPort)) {
+            EchoTask.write(open, "POST / HTTP/1.0\r\nHost: a.test\r\nContent-Length: 1\r\n\r\n");
+            get("a.test", "/before");
+            trustedProxies = List.of("192.0.2.0/24");
+            apply();
+            get("a.test", "/after");
+            // The old process ends this request.
+            EchoTask.write(open, "x");
+            assertThat(EchoTask.readHead(EchoTask.reader(open))).contains("200 OK");
+        }
+
+        assertThat(sockets()).isNotEqualTo(sockets);
+        awaitLog(3);
+        assertThat(new TrafficMetrics(traffic).metrics())
+                .filteredOn(metric -> metric.name().endsWith("_requests"))
+                .extracting(metric ->
+                        metric.name() + " " + metric.labels().getOrDefault("task", "-") + " " + metric.value())
+                .containsExactly(
+                        "route_uncounted_requests - 0.0",
+                        "route_unlogged_requests - 0.0",
+                        "route_requests - 3.0",
+                        "route_task_requests first 3.0");
+    }
+}
