@@ -151,7 +151,7 @@ public final class IngressBench {
         double all = metric("uncounted_requests") + metric("requests");
         System.out.printf(Locale.ROOT, "requests missing from the counts or the log|%.2f|%%|%n", 100 * lost / all);
         List<String> follow = server.skepd().shell().skepCommand("route logs -f -n 1");
-        try (BackgroundProcess log = BackgroundProcess.start(follow)) {
+        try (BackgroundProcess log = BackgroundProcess.start(BackgroundProcess.killedOnEof(follow))) {
             log.readLine();
             List<Double> seconds = new ArrayList<>();
             for (int round = 0; round < (quick ? 3 : 15); round++) {
