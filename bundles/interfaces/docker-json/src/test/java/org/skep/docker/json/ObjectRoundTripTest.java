@@ -36,6 +36,7 @@ class ObjectRoundTripTest {
             "ClusterSpec.acceptance_policy",
             // Docker clients do not have these fields, and their updates preserve them.
             "ClusterSpec.restrict_operators",
+            "ClusterSpec.encrypt_ingress",
             "NodeSpec.force_drain",
             "CAConfig.external_cas",
             "CAConfig.signing_ca_cert",

@@ -135,7 +135,8 @@ class SwarmEndpointsTest {
     @Test
     void updateKeepsOperatorsRestricted() throws Exception {
         cluster = cluster.toBuilder()
-                .setSpec(cluster.getSpec().toBuilder().setRestrictOperators(true))
+                .setSpec(
+                        cluster.getSpec().toBuilder().setRestrictOperators(true).setEncryptIngress(true))
                 .build();
 
         post("/swarm/update?version=1", "{\"Orchestration\":{\"TaskHistoryRetentionLimit\":9}}");
@@ -143,5 +144,6 @@ class SwarmEndpointsTest {
         assertThat(cluster.getSpec().getOrchestration().getTaskHistoryRetentionLimit())
                 .isEqualTo(9);
         assertThat(cluster.getSpec().getRestrictOperators()).isTrue();
+        assertThat(cluster.getSpec().getEncryptIngress()).isTrue();
     }
 }
