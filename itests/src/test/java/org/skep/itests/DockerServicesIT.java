@@ -91,6 +91,35 @@ class DockerServicesIT {
     }
 
     @Test
+    void setsAndRotatesSecretVariable() {
+        node.skepWithInput("hunter2\n", "secret", "create", "token", "-").expectSuccess();
+        node.skep(
+                        "service",
+                        "create",
+                        "--name",
+                        "web",
+                        "--secret",
+                        "source=token,env=TOKEN",
+                        "--stop-signal",
+                        "KILL",
+                        "busybox",
+                        "sleep",
+                        "1000")
+                .expectSuccess();
+        assertThat(node.skep("task", "exec", "web.1", "sh", "-c", "echo $TOKEN").expectSuccess())
+                .isEqualTo("hunter2\n");
+
+        node.skepWithInput("hunter3", "secret", "update", "token", "-").expectSuccess();
+        assertThat(node.skep("task", "exec", "web.1", "sh", "-c", "echo $TOKEN").expectSuccess())
+                .isEqualTo("hunter3\n");
+        assertThat(node.skep("service", "inspect", "web").expectSuccess())
+                .contains("\"Env\": \"TOKEN\"")
+                .doesNotContain("hunter");
+        assertThat(node.skep("service", "history", "--no-trunc", "web").expectSuccess())
+                .contains("source=token,env=TOKEN (version 2)");
+    }
+
+    @Test
     void containersSurviveDaemonStopAndKill() {
         node.skep(
                         "service",

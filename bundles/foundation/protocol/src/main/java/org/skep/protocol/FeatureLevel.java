@@ -39,6 +39,9 @@ public final class FeatureLevel {
     /** The first level at which nodes can encrypt an ingress network that is in use. */
     public static final int ENCRYPTED_INGRESS = 3;
 
+    /** The first level at which nodes deliver secrets as environment variables. */
+    public static final int SECRET_VARIABLES = 3;
+
     private FeatureLevel() {}
 
     /** Returns the lowest level of the managers among these nodes, but at most {@link #KNOWN}. */

@@ -175,6 +175,23 @@ class ComposeRulesTest {
     }
 
     @Test
+    void aSecretCanBeAFileAndSeveralVariables() {
+        InMemoryProject files = InMemoryProject.compose("""
+                services:
+                  app:
+                    image: a
+                    secrets: [one, {source: one, x-skep: {env: A}}, {source: one, x-skep: {env: B}}]
+                secrets: {one: {external: true}, two: {external: true}}
+                """)
+                .with("compose.override.yaml", "services: {app: {secrets: [{source: two, x-skep: {env: B}}]}}");
+
+        assertThat(files.container("app").getSecretsList())
+                .extracting(secret ->
+                        secret.getSecretName() + ":" + secret.getFile().getName() + ":" + secret.getEnv())
+                .containsExactly("one:one:", "one::A", "two::B");
+    }
+
+    @Test
     void aVariableWithoutAValueHidesThatOfAnEnvFile() {
         InMemoryProject files = InMemoryProject.compose("services: {app: {image: a, environment: [A], env_file: vars}}")
                 .with("vars", "A=1");

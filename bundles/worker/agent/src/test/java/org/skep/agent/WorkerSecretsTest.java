@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.runtime.FileOwner;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.RuntimeInfo;
@@ -72,6 +73,46 @@ class WorkerSecretsTest extends WorkerTestBase {
         host.exit("t1", new TaskExit(0, ""));
         await("t1", TaskState.COMPLETE);
         eventually("the task's files are deleted", () -> contentsBelow(memory).isEmpty());
+    }
+
+    @Test
+    void setsVariableWithoutWritingItToDisk() {
+        manager.data.add(secret("s2", "\uFEFFtwo\nlines\r\n", PLAIN));
+        manager.assign(taskWith("t1", variable("s1", "ONE"), variable("s2", "TWO")));
+        await("t1", TaskState.RUNNING);
+
+        assertThat(host.description("t1").container().env()).contains("ONE=hunter2", "TWO=two\nlines");
+        assertThat(host.description("t1").container().files()).isEmpty();
+        assertThat(Path.of(host.description("t1").labels().get(ContainerLabels.SECRET_VARIABLE + "ONE")))
+                .startsWith(memory)
+                .hasContent("hunter2");
+        assertThat(contentsBelow(stateDir)).noneMatch(text -> text.contains("hunter2"));
+
+        host.exit("t1", new TaskExit(0, ""));
+        eventually("the values are deleted", () -> contentsBelow(memory).isEmpty());
+    }
+
+    @Test
+    void rejectsSecretThatAVariableCannotHold() {
+        manager.data.add(secret("s2", "hunter\0two", PLAIN));
+        manager.data.add(secret("s3", "x".repeat(128 * 1024), PLAIN));
+        manager.assign(taskWith("t2", variable("s2", "KEY")));
+        manager.assign(taskWith("t3", variable("s3", "KEY")));
+        await("t2", TaskState.REJECTED);
+        await("t3", TaskState.REJECTED);
+
+        assertThat(manager.status("t2").orElseThrow().getErr())
+                .isEqualTo("cannot set the variable KEY: secret s2 is not UTF-8 text (mount the secret as a file)");
+        assertThat(manager.status("t3").orElseThrow().getErr()).contains("is larger than 127 KiB");
+    }
+
+    private static SecretReference variable(String id, String name) {
+        return SecretReference.newBuilder()
+                .setSecretId(id)
+                .setSecretName(id)
+                .setFile(FileTarget.getDefaultInstance())
+                .setEnv(name)
+                .build();
     }
 
     @Test

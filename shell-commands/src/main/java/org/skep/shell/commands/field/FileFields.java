@@ -8,8 +8,9 @@ import org.skep.docker.json.Field;
 import org.skep.docker.json.FileUse;
 import org.skep.shell.commands.KeyValueLayout;
 import org.skep.shell.commands.value.SecretOrConfigOption;
+import org.skep.shell.commands.value.ValueErrors;
 
-/** The service settings for secrets and configs, which are mounted as files. */
+/** The service settings for secrets and configs. */
 final class FileFields {
 
     static final List<ServiceSetting<?>> ALL = List.of(
@@ -21,15 +22,18 @@ final class FileFields {
     private static ServiceSetting<?> setting(
             String noun, Field<List<FileUse>> field, Function<FlagCandidates, Iterable<String>> candidates) {
         String flag = noun.toLowerCase(Locale.ROOT);
-        FlagType<FileUse> type =
-                FlagType.of(noun.toUpperCase(Locale.ROOT), FileFields::parse).withCandidates(candidates);
+        boolean isSecret = flag.equals("secret");
+        FlagType<FileUse> type = FlagType.of(noun.toUpperCase(Locale.ROOT), text -> parse(text, isSecret))
+                .withCandidates(candidates);
         FlagType<List<FileUse>> listType = type.list()
-                .withChangeFormatter(ChangeFormatter.forList(Function.identity(), FileUse::name, FileFields::describe));
+                .withChangeFormatter(
+                        ChangeFormatter.forList(Function.identity(), FileFields::summary, FileFields::describe));
         return ServiceSetting.of(field, listType)
                 .lines(noun + "s", (layout, references) -> references.forEach(reference -> print(reference, layout)))
                 .flags(
                         "--" + flag,
-                        noun + "s to expose to the service: NAME, or source=NAME,target=PATH,uid=0,gid=0,mode=0440",
+                        noun + "s to expose to the service: NAME, or source=NAME,target=PATH,uid=0,gid=0,mode=0440"
+                                + (isSecret ? ", or source=NAME,env=VARIABLE" : ""),
                         type,
                         (references, added) -> CollectionEdits.replacing(references, FileFields::key, added),
                         FlagType.text(noun.toUpperCase(Locale.ROOT)).withCandidates(candidates),
@@ -39,13 +43,22 @@ final class FileFields {
                                 .toList());
     }
 
-    private static FileUse parse(String text) {
+    private static FileUse parse(String text, boolean isSecret) {
         SecretOrConfigOption option = SecretOrConfigOption.parse(text);
-        return new FileUse("", option.source(), option.file());
+        if (!isSecret && !option.env().isEmpty()) {
+            throw ValueErrors.invalid(text, "a config reference", "env is only for secrets; use --env");
+        }
+        return new FileUse("", option.source(), option.file(), option.env());
     }
 
-    /** Identifies a reference by name and target path, because one secret or config can be mounted at several paths. */
+    /**
+     * Identifies a file by name and target path, because one secret or config can be mounted at several paths. A
+     * variable is identified by the variable's name.
+     */
     private static List<String> key(FileUse reference) {
+        if (!reference.env().isEmpty()) {
+            return List.of(reference.env());
+        }
         return List.of(
                 reference.name(),
                 reference.file().getName().isEmpty()
@@ -60,11 +73,20 @@ final class FileFields {
     private static String describe(FileUse reference) {
         int versionSeparator = reference.id().indexOf('.');
         return versionSeparator < 0
-                ? reference.name()
-                : reference.name() + " (version " + reference.id().substring(versionSeparator + 1) + ")";
+                ? summary(reference)
+                : summary(reference) + " (version " + reference.id().substring(versionSeparator + 1) + ")";
+    }
+
+    private static String summary(FileUse reference) {
+        return reference.env().isEmpty() ? reference.name() : "source=" + reference.name() + ",env=" + reference.env();
     }
 
     private static void print(FileUse reference, KeyValueLayout layout) {
-        layout.field("Target", reference.file().getName()).field(" Source", reference.name());
+        if (reference.env().isEmpty()) {
+            layout.field("Target", reference.file().getName());
+        } else {
+            layout.field("Variable", reference.env());
+        }
+        layout.field(" Source", reference.name());
     }
 }

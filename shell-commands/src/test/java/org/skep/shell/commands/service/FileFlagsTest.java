@@ -55,7 +55,7 @@ class FileFlagsTest {
                 "source=a,mode=rw          | mode must be octal, such as 0440",
                 "source=a,mode=0999        | mode must be octal, such as 0440",
                 "source=a,uid=www          | uid must be a number",
-                "source=a,owner=0          | 'owner' is not source, target, uid, gid or mode",
+                "source=a,owner=0          | 'owner' is not source, target, env, uid, gid or mode",
             })
     void rejectsInvalidValues(String value, String reason) {
         assertThatThrownBy(() -> lines.created("--config", value, "img"))

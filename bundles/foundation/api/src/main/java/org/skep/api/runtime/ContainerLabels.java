@@ -18,5 +18,12 @@ public final class ContainerLabels {
     /** Marks a task that is not replaced when it ends. */
     public static final String ONCE = "org.skep.once";
 
+    /**
+     * The prefix of one task label for each environment variable that holds a secret. The variable's name follows the
+     * prefix, and the label's value is the path of a file on this host's tmpfs with the variable's value. A runtime
+     * must not show such a variable, and can store the path instead of the value.
+     */
+    public static final String SECRET_VARIABLE = "org.skep.secret-variable.";
+
     private ContainerLabels() {}
 }

@@ -11,6 +11,7 @@ import org.skep.compose.schema.SchemaKey;
 import org.skep.compose.schema.ValueParser;
 import org.skep.compose.schema.ValuePath;
 import org.skep.compose.tree.YamlNode;
+import org.skep.compose.tree.YamlNode.Mapping;
 import org.skep.compose.tree.YamlNode.Scalar;
 import org.skep.protocol.FileTarget;
 import org.skep.protocol.value.ValueException;
@@ -18,13 +19,19 @@ import org.skep.protocol.value.ValueException;
 /** The keys of an entry in a service's {@code secrets} or {@code configs}. */
 final class FileReferenceKeys {
 
-    /** @param file the target file; its name is empty if the entry has no {@code target} */
-    record Entry(String source, FileTarget file, ValuePath where) {}
+    /**
+     * @param file the target file; its name is empty if the entry has no {@code target}
+     * @param env the variable that receives a secret; empty for a file
+     */
+    record Entry(String source, FileTarget file, String env, ValuePath where) {}
+
+    private static final FileTarget DEFAULT_FILE =
+            FileTarget.newBuilder().setUid("0").setGid("0").setMode(0444).build();
 
     private static final class Draft {
         private String source = "";
-        private final FileTarget.Builder file =
-                FileTarget.newBuilder().setUid("0").setGid("0").setMode(0444);
+        private String env = "";
+        private final FileTarget.Builder file = DEFAULT_FILE.toBuilder();
     }
 
     private static final ScalarParser<String> NUMERIC_ID = ScalarParser.of(text -> {
@@ -62,7 +69,15 @@ final class FileReferenceKeys {
                     "mode",
                     new FileModeParser(),
                     (entry, mode) -> entry.file.setMode(mode),
-                    "File permissions. Default: `0444`."));
+                    "File permissions. Default: `0444`."),
+            SchemaKey.group(
+                    "x-skep",
+                    KeyTable.<Draft>of(SchemaKey.of(
+                            "env",
+                            ScalarParser.STRING,
+                            (entry, name) -> entry.env = name,
+                            "Environment variable that receives the secret instead of a file. Not for configs.")),
+                    ""));
 
     static final ValueParser<List<Entry>> SECRETS = parser(KEYS, "/run/secrets/");
     static final ValueParser<List<Entry>> CONFIGS = parser(KEYS, "/");
@@ -90,13 +105,26 @@ final class FileReferenceKeys {
         MappingParser<Draft, Entry> entryParser = new MappingParser<>(
                 keys,
                 Draft::new,
-                (entry, where) -> Optional.of(new Entry(entry.source, entry.file.build(), where)),
+                FileReferenceKeys::entry,
                 node -> MappingParser.mapping((Scalar) node, "source", ((Scalar) node).text()));
         return new ListParser<>(entryParser, entry -> identity(entry, directory));
     }
 
-    /** Identifies an entry by its absolute path in the container, for merging lists. */
+    private static Optional<Entry> entry(Draft draft, ValuePath where) {
+        if (!draft.env.isEmpty() && !draft.file.build().equals(DEFAULT_FILE)) {
+            where.error("x-skep.env cannot be combined with target, uid, gid or mode: add a second entry for the file");
+            return Optional.empty();
+        }
+        return Optional.of(new Entry(draft.source, draft.file.build(), draft.env, where));
+    }
+
+    /** Identifies an entry by its variable or by its absolute path in the container, for merging lists. */
     private static Object identity(YamlNode entry, String directory) {
+        if (entry instanceof Mapping keys
+                && keys.fields().containsKey("x-skep")
+                && ListParser.byKey("env").apply(keys.fields().get("x-skep").value()) instanceof String variable) {
+            return List.of("env", variable);
+        }
         Object target = ListParser.byKey("target", "source").apply(entry);
         return target instanceof String path && !path.startsWith("/") ? directory + path : target;
     }

@@ -39,7 +39,7 @@ final class StorageKeys {
                     "secrets",
                     FileReferenceKeys.SECRETS,
                     StorageKeys::addSecrets,
-                    "Secrets to mount as files in `/run/secrets`."),
+                    "Secrets to mount as files in `/run/secrets`, or to set as environment variables."),
             SchemaKey.of(
                     "configs",
                     FileReferenceKeys.CONFIGS,
@@ -111,12 +111,16 @@ final class StorageKeys {
             service.project().findSecret(entry.source(), entry.where()).ifPresent(secret -> service.container()
                     .addSecretsBuilder()
                     .setSecretName(secret.spec().getAnnotations().getName())
-                    .setFile(fileTarget(entry)));
+                    .setEnv(entry.env())
+                    .setFile(entry.env().isEmpty() ? fileTarget(entry) : FileTarget.getDefaultInstance()));
         }
     }
 
     private static void addConfigs(ComposeServiceDraft service, List<FileReferenceKeys.Entry> entries) {
         for (FileReferenceKeys.Entry entry : entries) {
+            if (!entry.env().isEmpty()) {
+                entry.where().error("x-skep.env is only for secrets: set the variable under environment");
+            }
             service.project().findConfig(entry.source(), entry.where()).ifPresent(config -> service.container()
                     .addConfigsBuilder()
                     .setConfigName(config.spec().getAnnotations().getName())

@@ -6,13 +6,14 @@ import org.skep.protocol.FileTarget;
 import org.skep.protocol.SecretReference;
 
 /**
- * A file reference: a secret or config that is mounted in a task as a file.
+ * A reference to a secret or config, which a task receives as a file or as an environment variable.
  *
  * @param id the ID of the secret or config
  * @param name the name of the secret or config
  * @param file the name, owner and mode of the mounted file
+ * @param env the variable that receives a secret; empty for a file
  */
-public record FileUse(String id, String name, FileTarget file) {
+public record FileUse(String id, String name, FileTarget file, String env) {
 
     private static final Shape<FileTarget, FileTarget.Builder> FILE = Shape.of(
                     FileTarget::newBuilder, FileTarget.Builder::build)
@@ -22,11 +23,11 @@ public record FileUse(String id, String name, FileTarget file) {
             .put("Mode", Form.SMALL, FileTarget::getMode, FileTarget.Builder::setMode);
 
     static FileUse of(SecretReference secret) {
-        return new FileUse(secret.getSecretId(), secret.getSecretName(), secret.getFile());
+        return new FileUse(secret.getSecretId(), secret.getSecretName(), secret.getFile(), secret.getEnv());
     }
 
     static FileUse of(ConfigReference config) {
-        return new FileUse(config.getConfigId(), config.getConfigName(), config.getFile());
+        return new FileUse(config.getConfigId(), config.getConfigName(), config.getFile(), "");
     }
 
     SecretReference secret() {
@@ -34,6 +35,7 @@ public record FileUse(String id, String name, FileTarget file) {
                 .setSecretId(id)
                 .setSecretName(name)
                 .setFile(file)
+                .setEnv(env)
                 .build();
     }
 
@@ -59,14 +61,19 @@ public record FileUse(String id, String name, FileTarget file) {
                 .put("File", FILE.write(file))
                 .put(kind + "ID", id)
                 .put(kind + "Name", name)
+                .some("Env", env)
                 .build();
     }
 
     private static FileUse read(JsonValue json, String kind) {
         json.refuse("Runtime");
+        if (kind.equals("Config")) {
+            json.refuse("Env");
+        }
         return new FileUse(
                 json.get(kind + "ID").map(JsonValue::text).orElse(""),
                 json.get(kind + "Name").map(JsonValue::text).orElse(""),
-                json.get("File").map(FILE::read).orElse(FileTarget.getDefaultInstance()));
+                json.get("File").map(FILE::read).orElse(FileTarget.getDefaultInstance()),
+                json.get("Env").map(JsonValue::text).orElse(""));
     }
 }

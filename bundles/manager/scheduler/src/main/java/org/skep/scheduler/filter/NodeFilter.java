@@ -132,6 +132,19 @@ public enum NodeFilter {
         }
     },
 
+    SECRET_VARIABLES(Dependency.NODE) {
+        @Override
+        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+            return !requirements.nodeRequirements().secretVariables()
+                    || info.node().getDescription().getFeatureLevel() >= FeatureLevel.SECRET_VARIABLES;
+        }
+
+        @Override
+        String explain(TaskRequirements requirements, String nodes) {
+            return "skepd is too old for secrets as environment variables on " + nodes;
+        }
+    },
+
     HOST(Dependency.NODE) {
         @Override
         boolean accepts(NodeInfo info, TaskRequirements requirements) {

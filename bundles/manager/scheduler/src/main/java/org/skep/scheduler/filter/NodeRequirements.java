@@ -24,6 +24,7 @@ import org.skep.store.View;
  *
  * @param encrypted whether the task uses an encrypted network
  * @param secretsOrConfigs whether the task uses secrets or configs
+ * @param secretVariables whether the task receives a secret as an environment variable
  * @param hostOptions whether the task uses host options that swarm mode does not have
  * @param storedImage whether the swarm stores the task's image
  * @param skepdFeature a feature of the task that a stock Docker Engine lacks
@@ -32,6 +33,7 @@ public record NodeRequirements(
         Set<Plugin> plugins,
         boolean encrypted,
         boolean secretsOrConfigs,
+        boolean secretVariables,
         boolean hostOptions,
         boolean storedImage,
         Optional<String> skepdFeature,
@@ -62,6 +64,8 @@ public record NodeRequirements(
                         .map(NetworkAttachment::getNetwork)
                         .anyMatch(network -> isEncrypted(network, view)),
                 container.getSecretsCount() + container.getConfigsCount() > 0,
+                container.getSecretsList().stream()
+                        .anyMatch(secret -> !secret.getEnv().isEmpty()),
                 container.hasHost()
                         || task.getEndpoint().getPortsList().stream()
                                 .anyMatch(port -> !port.getHostIp().isEmpty()),

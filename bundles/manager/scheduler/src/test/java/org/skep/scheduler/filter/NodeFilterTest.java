@@ -325,6 +325,27 @@ class NodeFilterTest extends SchedulerFixture {
     }
 
     @Test
+    void waitsForNodeThatSupportsSecretVariables() {
+        node("n1");
+        change("n1", node -> {
+            node.getDescriptionBuilder().setGivesFiles(true).setFeatureLevel(2);
+            return node;
+        });
+        String id = task("web", task -> {
+            task.getSpecBuilder().getContainerBuilder().addSecretsBuilder().setEnv("TOKEN");
+            return task;
+        });
+        assertThat(status(id).getErr())
+                .isEqualTo("no suitable node (skepd is too old for secrets as environment variables on 1 node)");
+
+        change("n1", node -> {
+            node.getDescriptionBuilder().setFeatureLevel(FeatureLevel.SECRET_VARIABLES);
+            return node;
+        });
+        assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
+    }
+
+    @Test
     void waitsForNodeThatSupportsStoredImages() {
         node("n1");
         String id = task("web", task -> {

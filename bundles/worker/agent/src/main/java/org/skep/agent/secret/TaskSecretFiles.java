@@ -65,24 +65,29 @@ public final class TaskSecretFiles {
     }
 
     /**
-     * Creates all files of a task. Idempotent.
+     * Creates all files of a task, including those of {@link SecretVariables}. Idempotent.
      *
+     * @return whether this call created the files
      * @throws DependencyUnavailableException if no runtime is available, or no manager has sent the content yet
      * @throws SkepException if a file cannot be created
      */
-    public void provide(TaskRecord record) {
+    public boolean provide(TaskRecord record) {
         List<SecretOrConfigReference> references =
                 SecretOrConfigReference.of(record.task().getSpec().getContainer());
-        if (references.isEmpty()) {
-            return;
+        if (references.isEmpty()
+                && SecretOrConfigReference.variables(record.task().getSpec().getContainer())
+                        .isEmpty()) {
+            return false;
         }
         try {
             Path directory = secretsDirectory.open().resolve(record.task().getId());
             // Record the directory first, so that it is cleaned up even if the daemon crashes.
             record.update(builder -> builder.setFiles(directory.toString()));
-            if (!Files.isDirectory(directory)) {
-                createFiles(directory, references, record.task());
+            if (Files.isDirectory(directory)) {
+                return false;
             }
+            createFiles(directory, references, record.task());
+            return true;
         } catch (IOException e) {
             throw SkepException.resource(
                     "TASK_FILES_FAILED", "cannot keep secrets and configs in memory: " + IoReasons.of(e), "", e);
@@ -110,6 +115,12 @@ public final class TaskSecretFiles {
             write(file, renderer.content(reference, task));
             chown(file, reference, hostOwners.get(owner(reference)));
             Files.setAttribute(file, "unix:mode", reference.file().getMode() & 0777);
+        }
+        for (SecretOrConfigReference variable :
+                SecretOrConfigReference.variables(task.getSpec().getContainer())) {
+            write(
+                    SecretVariables.file(temporary, variable),
+                    SecretVariables.value(variable, renderer.content(variable, task)));
         }
         Files.move(temporary, directory, StandardCopyOption.ATOMIC_MOVE);
     }

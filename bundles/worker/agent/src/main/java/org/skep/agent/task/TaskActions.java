@@ -116,7 +116,10 @@ final class TaskActions {
 
     private void prepare() throws InterruptedException {
         context.attachments().attach(record);
-        context.secretFiles().provide(record);
+        if (context.secretFiles().provide(record)) {
+            // An earlier controller has a task description without the secrets.
+            controllerHandle.reset();
+        }
         controllerHandle.controller().prepare();
         container = Container.PREPARED;
     }

@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.skep.agent.network.NetworkMapper;
+import org.skep.agent.secret.SecretVariables;
 import org.skep.agent.secret.TaskSecretFiles;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ContainerConfig;
@@ -67,7 +68,7 @@ final class TaskDescriptionMapper {
                 limits(task),
                 ports(record),
                 networks(record, name),
-                labels(task, name));
+                labels(record, name));
     }
 
     private static ContainerConfig container(WorkerTask record) {
@@ -76,7 +77,7 @@ final class TaskDescriptionMapper {
         return ContainerConfig.of(spec.getImage())
                 .command(spec.getCommandList())
                 .args(spec.getArgsList())
-                .env(environment(task))
+                .env(environment(record))
                 .hostname(spec.getHostname())
                 .workdir(spec.getDir())
                 .user(spec.getUser())
@@ -136,9 +137,11 @@ final class TaskDescriptionMapper {
                 Times.duration(config.getStartInterval()));
     }
 
-    /** Adds an environment variable for each kind of generic resource that is assigned to the task. */
-    private static List<String> environment(Task task) {
+    /** Adds the secret variables, and a variable for each kind of generic resource that is assigned to the task. */
+    private static List<String> environment(WorkerTask record) {
+        Task task = record.getTask();
         List<String> environment = new ArrayList<>(task.getSpec().getContainer().getEnvList());
+        environment.addAll(SecretVariables.read(record));
         Map<String, String> valuesByKind = new TreeMap<>();
         for (GenericResource resource : task.getAssignedGenericResourcesList()) {
             if (resource.hasNamedResourceSpec()) {
@@ -254,7 +257,8 @@ final class TaskDescriptionMapper {
         return aliases;
     }
 
-    private static Map<String, String> labels(Task task, String name) {
+    private static Map<String, String> labels(WorkerTask record, String name) {
+        Task task = record.getTask();
         Map<String, String> labels = new HashMap<>(task.getAnnotations().getLabelsMap());
         labels.put("com.docker.swarm.task", "");
         labels.put("com.docker.swarm.task.id", task.getId());
@@ -265,6 +269,8 @@ final class TaskDescriptionMapper {
         if (task.getSpec().hasRestart() && task.getSpec().getRestart().getCondition() == RestartCondition.NONE) {
             labels.put(ContainerLabels.ONCE, "");
         }
+        SecretVariables.files(record)
+                .forEach((variable, file) -> labels.put(ContainerLabels.SECRET_VARIABLE + variable, file.toString()));
         return labels;
     }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ContainerConfig;
+import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskFile;
@@ -80,7 +81,11 @@ final class ProcessSpec {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         container.program().forEach(word -> put(out, "arg", word));
         container.args().forEach(word -> put(out, "arg", word));
-        environment(ports).forEach((name, value) -> put(out, "env", name + "=" + value));
+        environment(ports).forEach((name, value) -> {
+            // The spec file is on a disk, so task.pl reads a secret from the tmpfs.
+            String secretFile = task.labels().get(ContainerLabels.SECRET_VARIABLE + name);
+            put(out, secretFile == null ? "env" : "envfile", name + "=" + (secretFile == null ? value : secretFile));
+        });
         put(out, "cwd", workdir().toString());
         // "own" names the directories that task.pl chowns to the task's user.
         put(out, "own", directory.work().toString());

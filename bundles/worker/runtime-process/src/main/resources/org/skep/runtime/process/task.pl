@@ -1,9 +1,10 @@
 # Shared by supervise.pl and exec.pl: reads DIR/spec, and executes a command with the task's settings.
 use strict;
 use warnings;
+use Fcntl qw(O_RDONLY O_NOFOLLOW O_NONBLOCK);
 use POSIX ();
 
-our %spec = (arg => [], env => [], group => [], own => []);
+our %spec = (arg => [], env => [], envfile => [], group => [], own => []);
 
 sub read_spec {
     my ($file) = @_;
@@ -34,6 +35,13 @@ sub become_task {
     if ($spec{oom}) {
         open(my $score, '>', '/proc/self/oom_score_adj') or return "cannot set --oom-score-adj: $!";
         syswrite($score, $spec{oom}) or return "cannot set --oom-score-adj to $spec{oom}: $!";
+    }
+    # Read secrets before dropping privileges. The task's user may own their directory, so do not follow links.
+    for my $variable (@{ $spec{envfile} }) {
+        my ($name, $file) = split /=/, $variable, 2;
+        sysopen(my $in, $file, O_RDONLY | O_NOFOLLOW | O_NONBLOCK) or return "cannot read the variable $name: $!";
+        local $/;
+        unshift @{ $spec{env} }, "$name=" . (<$in> // '');
     }
     # Change directory before dropping privileges, because the task's user may be unable to traverse the path.
     chdir($spec{cwd}) or return "cannot enter the working directory $spec{cwd}: $!";

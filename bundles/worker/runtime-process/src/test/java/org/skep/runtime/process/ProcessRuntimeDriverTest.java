@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ContainerConfig;
+import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.runtime.HealthCheck;
 import org.skep.api.runtime.KernelSettings;
 import org.skep.api.runtime.LogOptions;
@@ -180,6 +181,32 @@ class ProcessRuntimeDriverTest extends ExecContract {
                 .files(List.of(file("0", "hunter2\n", "/run/secrets/db"), file("1", "port=80\n", "/etc/app.conf")))));
         assertThat(exit(controller)).isEqualTo(new TaskExit(0, ""));
         assertThat(log(controller, ALL)).containsExactly("hunter2", "port=80");
+    }
+
+    @Test
+    void readsSecretVariableFromItsFile() throws Exception {
+        TaskDescription plain = task(shell("echo \"$TOKEN\" | tr a-z A-Z").env(List.of("TOKEN=hunter2")));
+        Map<String, String> labels = Map.of(
+                ContainerLabels.SECRET_VARIABLE + "TOKEN",
+                file("env.TOKEN", "hunter2", "/").source().toString());
+        TaskController controller = running(new TaskDescription(
+                plain.id(),
+                plain.name(),
+                plain.serviceId(),
+                plain.serviceName(),
+                plain.nodeId(),
+                plain.container(),
+                plain.limits(),
+                plain.ports(),
+                plain.networks(),
+                labels));
+        exit(controller);
+
+        assertThat(log(controller, ALL)).containsExactly("HUNTER2");
+        assertThat(new TaskDirectory(tasks().resolve(plain.id())).spec())
+                .content()
+                .contains("TOKEN")
+                .doesNotContain("hunter2");
     }
 
     @Test

@@ -149,7 +149,9 @@ public final class EngineProxy implements EngineAccess {
                             && extraNetworks.retryCreate(call, relay.sentBody())) {
                 return;
             }
-            if (networkIds.isEmpty()) {
+            if (SecretVariableMask.appliesTo(request)) {
+                relay.relayResponse(head, body -> SecretVariableMask.apply(networkIds.toSwarmIds(body)));
+            } else if (networkIds.isEmpty()) {
                 relay.relayResponse(head);
             } else {
                 relay.relayResponse(head, networkIds::toSwarmIds);

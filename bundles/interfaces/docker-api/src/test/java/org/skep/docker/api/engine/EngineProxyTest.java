@@ -77,6 +77,17 @@ class EngineProxyTest {
     }
 
     @Test
+    void removesSecretVariablesFromInspect() throws IOException {
+        String json =
+                "{\"Config\":{\"Env\":[\"A=1\",\"KEY=hunter2\"],\"Labels\":{\"org.skep.secret-variable.KEY\":\"/f\"}}}";
+        engine.respondWith("HTTP/1.1 200 OK\r\nContent-Length: " + json.length() + "\r\n\r\n" + json);
+
+        assertThat(proxy.send("GET /containers/c1/json HTTP/1.1\r\n\r\n"))
+                .contains("\"Env\":[\"A=1\"]")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
     void renegotiatesVersionWhenEngineChanges() throws IOException {
         engine.respondWith("HTTP/1.1 200 OK\r\nServer: Docker/20.10.24 (linux)\r\nContent-Length: 0\r\n\r\n");
         proxy.send("GET /images/json HTTP/1.1\r\n\r\n");

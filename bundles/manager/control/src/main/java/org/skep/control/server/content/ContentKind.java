@@ -58,7 +58,10 @@ public record ContentKind<T extends Message>(
             ContentKind::secret,
             container -> container.getSecretsList().stream()
                     .map(reference -> new ContentReference(
-                            reference.getSecretId(), reference.getSecretName(), reference.getFile()))
+                            reference.getSecretId(),
+                            reference.getSecretName(),
+                            reference.getFile(),
+                            reference.getEnv()))
                     .toList(),
             (container, references) -> container.toBuilder()
                     .clearSecrets()
@@ -66,6 +69,7 @@ public record ContentKind<T extends Message>(
                             .map(reference -> SecretReference.newBuilder()
                                     .setSecretId(reference.id())
                                     .setSecretName(reference.name())
+                                    .setEnv(reference.env())
                                     .setFile(reference.file())
                                     .build())
                             .toList())
@@ -89,7 +93,7 @@ public record ContentKind<T extends Message>(
             ContentKind::config,
             container -> container.getConfigsList().stream()
                     .map(reference -> new ContentReference(
-                            reference.getConfigId(), reference.getConfigName(), reference.getFile()))
+                            reference.getConfigId(), reference.getConfigName(), reference.getFile(), ""))
                     .toList(),
             (container, references) -> container.toBuilder()
                     .clearConfigs()
@@ -112,7 +116,7 @@ public record ContentKind<T extends Message>(
                     .apply(
                             container,
                             kind.references().apply(container).stream()
-                                    .map(reference -> new ContentReference("", reference.name(), reference.file()))
+                                    .map(reference -> reference.withVersion("", reference.name()))
                                     .toList());
         }
         ServiceSpec.Builder named = service.toBuilder();

@@ -28,6 +28,8 @@ public final class ContentReferenceResolver {
     /** Rejects control characters, ".." components, and paths that end in "/" or in a "." component. */
     private static final Pattern VALID_PATH = Pattern.compile("(?!(.*/)?\\.{0,2}$)(?!(.*/)?\\.\\./)[^\\p{Cntrl}]+");
 
+    private static final Pattern VARIABLE_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_.-]{0,199}");
+
     private ContentReferenceResolver() {}
 
     /**
@@ -42,6 +44,7 @@ public final class ContentReferenceResolver {
             resolved = resolve(new ContentReader<>(kind, view), resolved, before);
         }
         checkTargetsUnique(resolved);
+        checkVariables(resolved);
         return resolved;
     }
 
@@ -93,6 +96,9 @@ public final class ContentReferenceResolver {
     }
 
     private static ContentReference complete(String noun, ContentReference reference, String id, String name) {
+        if (!reference.env().isEmpty()) {
+            return reference.withVersion(id, name);
+        }
         FileTarget file = reference.file();
         FileTarget complete = FileTarget.newBuilder()
                 .setName(file.getName().isEmpty() ? name : file.getName())
@@ -117,7 +123,7 @@ public final class ContentReferenceResolver {
                     prefix + "the mode 0" + Integer.toOctalString(complete.getMode()) + " is too large",
                     "use an octal mode such as 0440");
         }
-        return new ContentReference(id, name, complete);
+        return new ContentReference(id, name, complete, "");
     }
 
     private static void checkTargetsUnique(ContainerSpec container) {
@@ -129,12 +135,39 @@ public final class ContentReferenceResolver {
                         .resolve(reference.file().getName())
                         .normalize()
                         .toString();
-                if (!usedTargets.add(target)) {
+                if (reference.env().isEmpty() && !usedTargets.add(target)) {
                     throw invalid(
                             kind.noun() + " " + reference.name() + ": the target " + ErrorValues.sanitize(target)
                                     + " is already in use",
                             "choose another target");
                 }
+            }
+        }
+    }
+
+    private static void checkVariables(ContainerSpec container) {
+        Set<String> usedNames = container.getEnvList().stream()
+                .map(entry -> entry.split("=", 2)[0])
+                .collect(Collectors.toCollection(HashSet::new));
+        for (ContentReference reference : ContentKind.SECRET.references().apply(container)) {
+            if (reference.env().isEmpty()) {
+                continue;
+            }
+            String prefix = "secret " + reference.name() + ": ";
+            if (!VARIABLE_NAME.matcher(reference.env()).matches()) {
+                throw invalid(
+                        prefix + "\"" + ErrorValues.sanitize(reference.env()) + "\" is not a valid variable name",
+                        "use letters, digits and '_', and do not start with a digit");
+            }
+            if (!reference.file().equals(FileTarget.getDefaultInstance())) {
+                throw invalid(
+                        prefix + "env cannot be combined with target, uid, gid or mode",
+                        "add the secret a second time for the file");
+            }
+            if (!usedNames.add(reference.env())) {
+                throw invalid(
+                        prefix + "the variable " + reference.env() + " is already set",
+                        "remove the other definition, or choose another variable");
             }
         }
     }

@@ -111,7 +111,7 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
         List<ContentReference> references = kind.references().apply(container);
         List<ContentReference> updatedReferences = references.stream()
                 .map(use -> StoredContent.firstVersionId(use.id()).equals(first.id())
-                        ? new ContentReference(id, first.name(), use.file())
+                        ? use.withVersion(id, first.name())
                         : use)
                 .toList();
         if (updatedReferences.equals(references)) {

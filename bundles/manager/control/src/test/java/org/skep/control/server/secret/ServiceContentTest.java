@@ -1,6 +1,7 @@
 package org.skep.control.server.secret;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.control.server.ManagerFixture.assertRefused;
 import static org.skep.control.testing.Users.ANN;
 
@@ -107,6 +108,39 @@ class ServiceContentTest {
                 .setRollbackTo(to)
                 .setBy(ANN)
                 .build());
+    }
+
+    @Test
+    void rotatesSecretInVariable() {
+        Service service = services.create(with("web", variable("TOKEN")), ANN);
+        secrets.update(UpdateContentRequest.newBuilder()
+                .setId("key")
+                .setAfter(1)
+                .setData(ByteString.copyFromUtf8("new"))
+                .build());
+
+        SecretReference reference =
+                get(service).getSpec().getTask().getContainer().getSecrets(0);
+        assertThat(reference.getEnv()).isEqualTo("TOKEN");
+        assertThat(reference.getSecretId()).isEqualTo(secret.getId() + ".2");
+        assertThat(reference.getFile().getName()).isEmpty();
+    }
+
+    @Test
+    void rejectsInvalidVariables() {
+        assertThatThrownBy(() -> services.create(with("web", variable("A=B")), ANN))
+                .hasMessage("secret key: \"A=B\" is not a valid variable name");
+        assertThatThrownBy(() -> services.create(with("web", variable("A").addEnv("A=1")), ANN))
+                .hasMessage("secret key: the variable A is already set");
+        ContainerSpec.Builder withMode = variable("A");
+        withMode.getSecretsBuilder(0).getFileBuilder().setMode(0400);
+        assertThatThrownBy(() -> services.create(with("web", withMode), ANN))
+                .hasMessage("secret key: env cannot be combined with target, uid, gid or mode");
+    }
+
+    private static ContainerSpec.Builder variable(String name) {
+        return ContainerSpec.newBuilder()
+                .addSecrets(SecretReference.newBuilder().setSecretName("key").setEnv(name));
     }
 
     @Test
