@@ -29,6 +29,7 @@ public final class TrafficConditions implements ConditionSource {
 
     private final Swarm swarm;
     private final NodeQueries queries;
+    private volatile List<Condition> previous = List.of();
 
     @Activate
     public TrafficConditions(@Reference Swarm swarm, @Reference NodeQueries queries) {
@@ -57,8 +58,14 @@ public final class TrafficConditions implements ConditionSource {
                 Optional<String> stack = view.service(binding.serviceId())
                         .flatMap(service -> service.definition().stack());
                 conditions.add(new Condition("route-errors", address, stack, Severity.CRITICAL, summary, DELAY));
+            } else if (!traffic.errors().isEmpty()) {
+                // The node that does not respond may be the only node whose requests fail.
+                previous.stream()
+                        .filter(condition -> condition.subject().equals(address))
+                        .forEach(conditions::add);
             }
         });
+        previous = List.copyOf(conditions);
         return conditions;
     }
 

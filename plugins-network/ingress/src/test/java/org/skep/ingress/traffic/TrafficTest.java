@@ -110,4 +110,16 @@ class TrafficTest {
 
         assertThatThrownBy(source::conditions).hasMessageContaining("no node reported its requests");
     }
+
+    @Test
+    void countsOfOtherNodesDoNotResolveAnAlert() {
+        send(50, 500, 1);
+        assertThat(source.conditions()).hasSize(1);
+        swarm.advance(Duration.ofMinutes(2));
+        String lost = nodes.keySet().iterator().next();
+        TrafficCounters counters = nodes.remove(lost);
+        assertThat(source.conditions()).hasSize(1);
+        nodes.put(lost, counters);
+        assertThat(source.conditions()).isEmpty();
+    }
 }
