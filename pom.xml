@@ -50,6 +50,7 @@
     <module>bundles/features/volumes</module>
     <module>bundles/features/images</module>
     <module>bundles/features/jobs</module>
+    <module>bundles/features/releases</module>
     <module>bundles/features/history</module>
     <module>bundles/features/alerts</module>
     <module>shell-commands</module>
@@ -199,6 +200,11 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.jobs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.releases</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

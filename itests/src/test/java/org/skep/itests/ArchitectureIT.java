@@ -74,6 +74,7 @@ class ArchitectureIT {
             Map.entry("org.skep.proxy", Set.of("api")),
             Map.entry("org.skep.plugins", Set.of("api")),
             Map.entry("org.skep.jobs", Set.of("api")),
+            Map.entry("org.skep.releases", Set.of("api")),
             Map.entry("org.skep.builds", Set.of("protocol", "api", "compose", "control", "images", "shell")),
             Map.entry(
                     "org.skep.compose.projects", Set.of("protocol", "api", "compose", "control", "shell", "template")),

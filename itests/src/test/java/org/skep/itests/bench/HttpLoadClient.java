@@ -16,9 +16,10 @@ import java.util.stream.Stream;
 
 /**
  * Sends a few hundred requests per second to web servers in round-robin order, each on a new connection, until standard
- * input closes. Then prints the number of requests and the start time of each failed request.
+ * input closes. Then prints the number of requests and the start time of each failed request. The user
+ * part of a URL is the {@code Host} header. The first argument may be {@code --rate=N}, in requests per second.
  */
-final class HttpLoadClient {
+public final class HttpLoadClient {
 
     private static final int THREAD_COUNT = 4;
     private static final int PAUSE_MILLIS = 10;
@@ -26,16 +27,24 @@ final class HttpLoadClient {
 
     private final List<URI> targets;
     private final AtomicInteger requestCount = new AtomicInteger();
+    private final AtomicInteger scheduled = new AtomicInteger();
     private final Queue<Long> failureTimes = new ConcurrentLinkedQueue<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
 
-    private HttpLoadClient(List<URI> targets) {
+    private final long startedAt = System.nanoTime();
+    /** 0 for a fixed pause after each request. */
+    private final int rate;
+
+    private HttpLoadClient(List<URI> targets, int rate) {
+        this.rate = rate;
         this.targets = targets;
     }
 
-    public static void main(String[] urls) throws IOException, InterruptedException {
-        HttpLoadClient client =
-                new HttpLoadClient(Stream.of(urls).map(URI::create).toList());
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        int rate =
+                arguments[0].startsWith("--rate=") ? Integer.parseInt(arguments[0].substring("--rate=".length())) : 0;
+        HttpLoadClient client = new HttpLoadClient(
+                Stream.of(arguments).skip(rate == 0 ? 0 : 1).map(URI::create).toList(), rate);
         List<Thread> threads = Stream.generate(() -> new Thread(client::sendRequests))
                 .limit(THREAD_COUNT)
                 .toList();
@@ -51,7 +60,7 @@ final class HttpLoadClient {
 
     private void sendRequests() {
         try {
-            while (!stopped.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
+            while (!stopped.await(pauseNanos(), TimeUnit.NANOSECONDS)) {
                 URI target = targets.get(requestCount.getAndIncrement() % targets.size());
                 long begin = System.currentTimeMillis();
                 if (!responds(target)) {
@@ -63,11 +72,20 @@ final class HttpLoadClient {
         }
     }
 
+    private long pauseNanos() {
+        return rate == 0
+                ? TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)
+                : startedAt + scheduled.getAndIncrement() * 1_000_000_000L / rate - System.nanoTime();
+    }
+
     private static boolean responds(URI target) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(target.getHost(), target.getPort()), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            String host = target.getUserInfo() == null ? "" : "Host: " + target.getUserInfo() + "\r\n";
+            socket.getOutputStream()
+                    .write(("GET " + target.getPath() + " HTTP/1.0\r\n" + host + "\r\n")
+                            .getBytes(StandardCharsets.US_ASCII));
             InputStream response = socket.getInputStream();
             return new String(response.readAllBytes(), StandardCharsets.US_ASCII).contains(" 200 ");
         } catch (IOException e) {

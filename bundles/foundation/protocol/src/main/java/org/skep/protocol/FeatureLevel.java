@@ -42,6 +42,9 @@ public final class FeatureLevel {
     /** The first level at which nodes deliver secrets as environment variables. */
     public static final int SECRET_VARIABLES = 3;
 
+    /** The first level that has canaries, checks of updates, and results of stack releases. */
+    public static final int RELEASES = 3;
+
     private FeatureLevel() {}
 
     /** Returns the lowest level of the managers among these nodes, but at most {@link #KNOWN}. */

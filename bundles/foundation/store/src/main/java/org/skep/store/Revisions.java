@@ -17,6 +17,7 @@ public final class Revisions {
     /** The requester of changes that the swarm makes automatically. */
     public static final Requester SWARM = Requester.getDefaultInstance();
 
+    private static final String STACK_PREFIX = "stack/";
     private static final int MAX_REVISIONS = 20;
 
     /** Limits the history of one stack, whose configs may be large. */
@@ -46,18 +47,16 @@ public final class Revisions {
 
     /** Like {@link #record(Transaction, Service, Requester, long)}, for a stack. */
     public static void record(Transaction tx, String stack, StackSpec spec, Requester requester, long rollbackTo) {
+        record(tx, stack, Revision.newBuilder().setStack(spec).setBy(requester).setRollbackTo(rollbackTo));
+    }
+
+    /** Adds the newest revision of a stack, and sets the revision's ID and number. */
+    public static void record(Transaction tx, String stack, Revision.Builder revision) {
         long newest = of(tx, ofStack(stack)).stream()
                 .findFirst()
                 .map(Revision::getNumber)
                 .orElse(0L);
-        add(
-                tx,
-                ofStack(stack),
-                Revision.newBuilder()
-                        .setNumber(newest + 1)
-                        .setStack(spec)
-                        .setBy(requester)
-                        .setRollbackTo(rollbackTo));
+        add(tx, ofStack(stack), revision.setNumber(newest + 1));
         trimToSizeLimit(tx, of(tx, ofStack(stack)));
     }
 
@@ -82,7 +81,20 @@ public final class Revisions {
 
     /** Returns the owner key of a stack's revisions. For a service, the key is its ID. */
     public static String ofStack(String name) {
-        return "stack/" + name;
+        return STACK_PREFIX + name;
+    }
+
+    /** Returns the revisions of all stacks, in no particular order. */
+    public static List<Revision> ofAllStacks(View view) {
+        return view.revisions().withIdPrefix(STACK_PREFIX).stream()
+                .map(Revisions::withOriginalDate)
+                .toList();
+    }
+
+    /** Returns the name of the stack that a revision belongs to. */
+    public static String stackOf(Revision revision) {
+        return revision.getId()
+                .substring(STACK_PREFIX.length(), revision.getId().lastIndexOf('.'));
     }
 
     /**

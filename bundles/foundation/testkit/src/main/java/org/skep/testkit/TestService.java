@@ -1,11 +1,15 @@
 package org.skep.testkit;
 
+import java.util.Locale;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.control.server.service.SpecDefinition;
+import org.skep.protocol.Mount;
 import org.skep.protocol.RestartPolicy;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.UpdateConfig;
 
 /** The specification of a service for {@link TestSwarm#deploy}. Immutable. */
 public final class TestService {
@@ -78,6 +82,26 @@ public final class TestService {
     }
 
     /** Reserves CPUs for each task. A node has 64 CPUs. */
+    /** Sets {@code --update-failure-action}: {@code pause}, {@code continue} or {@code rollback}. */
+    public TestService failureAction(String action) {
+        ServiceSpec.Builder changed = spec.toBuilder();
+        changed.setUpdate(ServiceDefaults.UPDATE.toBuilder()
+                .setFailureAction(UpdateConfig.FailureAction.valueOf(action.toUpperCase(Locale.ROOT))));
+        return new TestService(changed);
+    }
+
+    /** Mounts a writable local volume. */
+    public TestService volume(String name) {
+        ServiceSpec.Builder changed = spec.toBuilder();
+        changed.getTaskBuilder()
+                .getContainerBuilder()
+                .addMountsBuilder()
+                .setType(Mount.Type.VOLUME)
+                .setSource(name)
+                .setTarget("/data");
+        return new TestService(changed);
+    }
+
     public TestService reserveCpus(double cpus) {
         ServiceSpec.Builder changed = spec.toBuilder();
         changed.getTaskBuilder().getResourcesBuilder().getReservationsBuilder().setNanoCpus(Math.round(cpus * 1e9));

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.skep.allocator.Allocator;
 import org.skep.api.ErrorCodes;
@@ -15,6 +16,7 @@ import org.skep.api.SkepException;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.schedule.Schedules;
 import org.skep.api.swarm.Controller;
+import org.skep.api.swarm.ReleaseInfo;
 import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.Setting;
 import org.skep.api.swarm.Settings;
@@ -50,15 +52,20 @@ import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.Times;
 import org.skep.protocol.control.UpdateContentRequest;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.extension.PluginTransaction;
 import org.skep.protocol.revision.Requester;
+import org.skep.protocol.revision.Revision;
+import org.skep.protocol.revision.StackRelease;
 import org.skep.scheduler.Scheduler;
 import org.skep.store.Change;
 import org.skep.store.Changes;
 import org.skep.store.Kind;
 import org.skep.store.Proposer;
+import org.skep.store.Revisions;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 
@@ -304,6 +311,33 @@ public final class TestSwarm implements AutoCloseable {
                 .orElseGet(() -> services.create(spec, USER));
         settle();
         return stored.getId();
+    }
+
+    /** Rolls a service back, as {@code service rollback} does. */
+    public void rollBack(String name) {
+        Service service = services.get(name);
+        services.rollback(service.getId(), service.getMeta().getVersion().getIndex(), OptionalLong.empty(), USER);
+        settle();
+    }
+
+    /** Returns the images of the service's tasks that are running and not stopping, sorted. */
+    public List<String> runningImages(String name) {
+        return store.view().tasks().ofService(services.get(name).getId()).stream()
+                .filter(task -> task.getDesiredState() == TaskState.RUNNING
+                        && task.getStatus().getState() == TaskState.RUNNING)
+                .map(task -> task.getSpec().getContainer().getImage())
+                .sorted()
+                .toList();
+    }
+
+    /** Adds a release that has just ended to the history of a stack. Changes no service. */
+    public void recordRelease(String stack, ReleaseInfo.Result result) {
+        StackRelease.Builder release = StackRelease.newBuilder()
+                .setResult(StackRelease.Result.valueOf(result.name()))
+                .setFinishedAt(Times.timestamp(now()));
+        store.write(tx ->
+                Revisions.record(tx, stack, Revision.newBuilder().setBy(USER).setRelease(release)));
+        settle();
     }
 
     public void removeService(String name) {

@@ -17,6 +17,7 @@ import org.skep.protocol.VolumeSpec;
  * @param services the services whose profiles are active
  * @param inactive the full names of the services whose profiles are not active
  * @param networks the networks that services use, including {@code default}
+ * @param rollbackOnFailure the default of {@code stack deploy --rollback-on-failure}
  * @param problems errors and warnings, sorted by position; if any is fatal, the project is incomplete
  */
 public record Project(
@@ -27,6 +28,7 @@ public record Project(
         Map<String, Declared<VolumeSpec>> volumes,
         Map<String, Declared<SecretSpec>> secrets,
         Map<String, Declared<ConfigSpec>> configs,
+        boolean rollbackOnFailure,
         List<Problem> problems) {
 
     public Project {
@@ -45,7 +47,7 @@ public record Project(
 
     /** Returns a copy with the given services. */
     public Project withServices(Map<String, Service> services) {
-        return new Project(name, services, inactive, networks, volumes, secrets, configs, problems);
+        return new Project(name, services, inactive, networks, volumes, secrets, configs, rollbackOnFailure, problems);
     }
 
     /** Returns whether the project is valid, which means that it has no fatal problems. */

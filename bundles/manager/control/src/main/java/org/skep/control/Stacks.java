@@ -39,7 +39,12 @@ public record Stacks(LeaderStub api) {
      *     same name exists outside the stack; {@code TOO_LARGE} if the specification exceeds the message size limit
      */
     public List<StackChange> deploy(String stack, StackSpec spec, boolean prune, Requester by) {
-        return deploy(request(stack, spec, prune).setBy(by));
+        return deploy(stack, spec, prune, by, "");
+    }
+
+    /** @param commit the Git commit that the specification comes from, for the history */
+    public List<StackChange> deploy(String stack, StackSpec spec, boolean prune, Requester by, String commit) {
+        return deploy(request(stack, spec, prune).setBy(by).setCommit(commit));
     }
 
     /** Dry run: returns the changes that {@link #deploy} would make. */

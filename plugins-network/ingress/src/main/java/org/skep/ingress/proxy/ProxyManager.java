@@ -44,6 +44,7 @@ import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.Watch;
 import org.skep.ingress.certificate.HostCertificate;
+import org.skep.ingress.route.CanarySplit;
 import org.skep.ingress.route.Maintenance;
 import org.skep.ingress.route.NodeProblem;
 import org.skep.ingress.route.Passwords;
@@ -82,12 +83,13 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         return created;
     });
 
-    // The first five fields are null until the node has received the resources.
+    // The first six fields are null until the node has received the resources.
     private volatile List<ProxySettings> settings;
     private volatile List<Site> sites;
     private volatile Map<String, HostCertificate> certificates;
     private volatile List<Passwords> passwords;
     private volatile List<Maintenance> maintenance;
+    private volatile Map<String, CanarySplit> splits;
     private volatile Optional<String> driverSource = Optional.empty();
     private volatile Optional<NetworkMap> appliedMap = Optional.empty();
     private volatile boolean departed;
@@ -123,6 +125,9 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         watch(Site.TYPE, all -> sites = values(all));
         watch(Passwords.TYPE, all -> passwords = values(all));
         watch(Maintenance.TYPE, all -> maintenance = values(all));
+        watch(
+                CanarySplit.TYPE,
+                all -> splits = all.stream().collect(Collectors.toMap(Resource::name, Resource::value)));
         watch(HostCertificate.TYPE, all -> {
             certificates = all.stream().collect(Collectors.toMap(Resource::name, Resource::value));
         });
@@ -245,8 +250,8 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
 
     private void update() {
         updateScheduled.set(false);
-        boolean received =
-                Stream.of(settings, sites, certificates, passwords, maintenance).allMatch(Objects::nonNull);
+        boolean received = Stream.of(settings, sites, certificates, passwords, maintenance, splits)
+                .allMatch(Objects::nonNull);
         if (!departed && !(received && networks.isCurrent())) {
             return;
         }
@@ -273,7 +278,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     /** Returns a problem that affects only some routes. */
     private Optional<String> serve(ProxySettings selected, NetworkMap map) throws IOException, InterruptedException {
         List<Site> current = sites;
-        TaskServers servers = new TaskServers(map, sourceAddress());
+        TaskServers servers = new TaskServers(map, sourceAddress(), splits);
         OptionMaps options = OptionMaps.of(current, passwords, maintenance);
         ProxyPlan plan = ProxyPlan.of(selected, current, certificates, options, servers, dashboardAddress);
         Optional<String> logProblem = traffic.listen(selected.httpPort(), files().logToken());

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.skep.ingress.certificate.HostCertificate;
 
@@ -27,6 +28,7 @@ final class ProxyUpdater {
     private static final int BACKEND_COLUMN = 1;
     private static final int SERVER_COLUMN = 3;
     private static final int ADMIN_STATE_COLUMN = 6;
+    private static final int WEIGHT_COLUMN = 7;
 
     private final ProxyFiles files;
 
@@ -40,7 +42,8 @@ final class ProxyUpdater {
     /** Returns false, without a change, if the process has too few free backends for the plan. */
     boolean update(AdminSocket socket, ProxyPlan plan) throws IOException {
         Map<String, String> routes = readMap(socket, files.routeMap());
-        Map<String, Boolean> servers = readServers(socket);
+        Map<String, String> weights = new HashMap<>();
+        Map<String, Boolean> servers = readServers(socket, weights);
         Map<String, String> backends = assignBackends(socket, plan, routes, servers);
         if (!backends.keySet().containsAll(plan.pools().keySet())) {
             return false;
@@ -51,7 +54,10 @@ final class ProxyUpdater {
                 desired.put(backends.get(pool) + "/" + server.name(), server);
             }
         });
-        // Add before the maps change, and remove afterwards, so that every route always has its servers.
+        // Add before the maps change, and remove afterwards, so that every route always has its servers. A canary gets
+        // no more than its share in between: higher weights apply before it is added, and lower weights after it is
+        // removed.
+        setWeights(socket, desired, weights, change -> change > 0);
         enableServers(socket, desired, servers);
         // A route gets its options before the route is served, and an option gets its users and clients first.
         Map<RuleMap, Map<String, String>> options = plan.optionMaps().entries();
@@ -62,6 +68,7 @@ final class ProxyUpdater {
         }
         updateMap(socket, files.routeMap(), routes, plan.routeMap(backends));
         disableServers(socket, desired.keySet(), servers);
+        setWeights(socket, desired, weights, change -> change < 0);
         // The map of hosts enables the redirects to HTTPS, so the certificates come first.
         Set<String> loaded = readCertificates(socket);
         addCertificates(socket, plan, loaded);
@@ -84,13 +91,16 @@ final class ProxyUpdater {
         return entries;
     }
 
-    /** Returns whether each server is enabled, by {@code BACKEND/SERVER}. */
-    private static Map<String, Boolean> readServers(AdminSocket socket) throws IOException {
+    /** Returns whether each server is enabled, by {@code BACKEND/SERVER}, and adds each server's weight to the map. */
+    private static Map<String, Boolean> readServers(AdminSocket socket, Map<String, String> weights)
+            throws IOException {
         Map<String, Boolean> servers = new HashMap<>();
         for (List<String> row : socket.table("show servers state")) {
-            if (row.size() > ADMIN_STATE_COLUMN && row.get(BACKEND_COLUMN).startsWith(HaproxyConfig.BACKEND_PREFIX)) {
+            if (row.size() > WEIGHT_COLUMN && row.get(BACKEND_COLUMN).startsWith(HaproxyConfig.BACKEND_PREFIX)) {
                 boolean enabled = row.get(ADMIN_STATE_COLUMN).equals("0");
-                servers.put(row.get(BACKEND_COLUMN) + "/" + row.get(SERVER_COLUMN), enabled);
+                String name = row.get(BACKEND_COLUMN) + "/" + row.get(SERVER_COLUMN);
+                servers.put(name, enabled);
+                weights.put(name, row.get(WEIGHT_COLUMN));
             }
         }
         return servers;
@@ -135,6 +145,18 @@ final class ProxyUpdater {
             if (!servers.getOrDefault(name, false)) {
                 socket.change("enable health " + name, "");
                 socket.change("enable server " + name, "");
+            }
+        }
+    }
+
+    private static void setWeights(
+            AdminSocket socket, Map<String, Server> desired, Map<String, String> weights, IntPredicate applies)
+            throws IOException {
+        for (Map.Entry<String, Server> entry : desired.entrySet()) {
+            String current = weights.get(entry.getKey());
+            int weight = entry.getValue().weight();
+            if (current != null && applies.test(weight - Integer.parseInt(current))) {
+                socket.change("set weight " + entry.getKey() + " " + weight, "");
             }
         }
     }

@@ -7,7 +7,15 @@ import org.skep.ingress.text.Texts;
  *
  * @param source the local address for connections to the task; empty for any address
  */
-record Server(String taskId, String address, int port, String source, boolean h2c) {
+record Server(String taskId, String address, int port, String source, boolean h2c, int weight) {
+
+    Server(String taskId, String address, int port, String source, boolean h2c) {
+        this(taskId, address, port, source, h2c, 1);
+    }
+
+    Server withWeight(int newWeight) {
+        return new Server(taskId, address, port, source, h2c, newWeight);
+    }
 
     /**
      * Returns a name that changes with the task's address and protocol, so an existing server needs no change. Clients
@@ -23,7 +31,7 @@ record Server(String taskId, String address, int port, String source, boolean h2
      */
     String arguments() {
         return address + ":" + port
-                + " check inter 2s fastinter 500ms downinter 500ms fall 2 rise 1"
+                + " weight " + weight + " check inter 2s fastinter 500ms downinter 500ms fall 2 rise 1"
                 + " pool-max-conn 1000 pool-purge-delay 5s"
                 + (source.isEmpty() ? "" : " source " + source)
                 + (h2c ? " proto h2" : "");

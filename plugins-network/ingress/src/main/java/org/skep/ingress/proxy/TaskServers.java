@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.runtime.PublishedPort;
+import org.skep.ingress.route.CanarySplit;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.route.RouteParser;
 import org.skep.ingress.route.Site;
@@ -17,11 +18,16 @@ final class TaskServers {
 
     private final NetworkMap map;
     private final Optional<String> source;
+    private final Map<String, CanarySplit> splits;
     private final Map<String, List<NetworkMap.Task>> tasksByService;
     private final Optional<String> ingressNetworkId;
 
-    /** @param source the local address for connections to overlay networks; empty if this node has no such networks */
-    TaskServers(NetworkMap map, Optional<String> source) {
+    /**
+     * @param source the local address for connections to overlay networks; empty if this node has no such networks
+     * @param splits by service ID
+     */
+    TaskServers(NetworkMap map, Optional<String> source, Map<String, CanarySplit> splits) {
+        this.splits = splits;
         this.map = map;
         this.source = source;
         tasksByService = map.tasks().values().stream()
@@ -34,8 +40,22 @@ final class TaskServers {
     }
 
     Set<Server> of(Site.Binding binding) {
-        return tasksByService.getOrDefault(binding.serviceId(), List.of()).stream()
+        Set<Server> servers = tasksByService.getOrDefault(binding.serviceId(), List.of()).stream()
                 .flatMap(task -> server(task, binding.routeFor(task.routePorts())).stream())
+                .collect(Collectors.toSet());
+        CanarySplit split = splits.get(binding.serviceId());
+        return split == null ? servers : weighted(servers, split);
+    }
+
+    private static Set<Server> weighted(Set<Server> servers, CanarySplit split) {
+        Set<String> stable = Set.copyOf(split.stableTasks());
+        long stableCount = servers.stream()
+                .filter(server -> stable.contains(server.taskId()))
+                .count();
+        CanarySplit.Weights weights = split.weights(stableCount, servers.size() - stableCount);
+        return servers.stream()
+                .map(server ->
+                        server.withWeight(stable.contains(server.taskId()) ? weights.stable() : weights.canary()))
                 .collect(Collectors.toSet());
     }
 

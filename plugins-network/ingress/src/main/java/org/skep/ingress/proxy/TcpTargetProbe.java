@@ -77,7 +77,7 @@ public final class TcpTargetProbe implements TargetProbe {
         if (current == null || !current.isCurrent()) {
             return Set.of();
         }
-        TaskServers servers = new TaskServers(current.now(), source);
+        TaskServers servers = new TaskServers(current.now(), source, Map.of());
         Map<Site.Binding, Set<Server>> candidates = new HashMap<>();
         for (Site.Binding binding : bindings) {
             // A task that this node cannot reach may accept connections from the other nodes.

@@ -1,10 +1,16 @@
 package org.skep.ingress.traffic;
 
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Adds up {@link Counts}. Not thread-safe. */
 final class Counter {
 
+    /** Clients choose the paths. A frequent path is usually among the first. */
+    private static final int MAX_FAILED_PATHS = 8;
+
+    private final Map<String, Long> failedPaths = new HashMap<>();
     private final long[] byClass = new long[5];
     private final long[] byLatency = new long[Counts.LATENCY_LIMITS.size() + 1];
     private long errors;
@@ -14,6 +20,13 @@ final class Counter {
     void add(Request.Observed observed) {
         byClass[Math.min(observed.request().status() / 100, byClass.length) - 1]++;
         errors += observed.isError() ? 1 : 0;
+        String path = observed.request().path();
+        // A route without an access log may have confidential paths.
+        if (observed.isError()
+                && observed.logged()
+                && (failedPaths.size() < MAX_FAILED_PATHS || failedPaths.containsKey(path))) {
+            failedPaths.merge(path, 1L, Long::sum);
+        }
         connectionErrors += observed.connectionError() ? 1 : 0;
         if (!observed.request().task().equals(Request.NONE)) {
             int bucket = 0;
@@ -40,5 +53,10 @@ final class Counter {
                 connectionErrors,
                 Arrays.stream(byLatency).boxed().toList(),
                 latencyMillis);
+    }
+
+    /** Returns the number of errors by path, for the requests that were added one by one. */
+    Map<String, Long> failedPaths() {
+        return Map.copyOf(failedPaths);
     }
 }

@@ -28,7 +28,8 @@ public record SwarmTraffic(List<TrafficQuery.Response> responses, List<String> e
                 result.errors().values().stream().sorted().toList());
     }
 
-    private static List<NodeInfo> proxyNodes(SwarmView view) {
+    /** Returns the nodes that run the proxy and are not down. */
+    public static List<NodeInfo> proxyNodes(SwarmView view) {
         return ProxySettings.of(view).stream()
                 .flatMap(settings -> view.nodes().stream().filter(node -> !node.down() && settings.selects(node.id())))
                 .toList();

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /** This node's counts: the totals since the daemon started, and the last minute in short periods. Thread-safe. */
 final class TrafficCounters {
 
-    private static final long PERIOD_MILLIS = 2_000;
+    static final long PERIOD_MILLIS = 2_000;
     private static final long MAX_WINDOW_MILLIS = 60_000;
 
     /** Removes the totals of removed routes and replaced tasks. */
@@ -27,6 +27,11 @@ final class TrafficCounters {
 
     /** @param task {@link Request#NONE} for the total of the route */
     record Key(String route, String task) {}
+
+    /** Receives the counts of one task on one route. The age of the current period is 0. */
+    interface PeriodVisitor {
+        void visit(long age, String task, Counter counter);
+    }
 
     private record Period(long start, Map<Key, Counter> counters) {}
 
@@ -96,5 +101,15 @@ final class TrafficCounters {
                 Duration.ofMillis(Math.max(PERIOD_MILLIS, now - Math.max(start, startedAt))),
                 sums.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, sum -> sum.getValue()
                         .counts())));
+    }
+
+    /** Visits the periods of the last minute. */
+    synchronized void forEachPeriod(PeriodVisitor visitor) {
+        long now = clock.getAsLong();
+        expire(now);
+        for (Period period : periods) {
+            long age = (periodStart(now) - period.start()) / PERIOD_MILLIS;
+            period.counters().forEach((key, counter) -> visitor.visit(age, key.task(), counter));
+        }
     }
 }

@@ -28,6 +28,7 @@ import org.skep.api.testing.FreePort;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.certificate.InternalAuthority;
 import org.skep.ingress.certificate.Pem;
+import org.skep.ingress.route.CanarySplit;
 import org.skep.ingress.route.Maintenance;
 import org.skep.ingress.route.Passwords;
 import org.skep.ingress.route.ProxySettings;
@@ -53,6 +54,7 @@ abstract class HaproxyFixture {
     List<String> proxyProtocolPeers = List.of();
     String clientIpHeader = "";
     List<Passwords> passwords = List.of();
+    Map<String, CanarySplit> splits = Map.of();
     List<Maintenance> maintenance = List.of();
     int httpPort;
     int httpsPort;
@@ -99,7 +101,7 @@ abstract class HaproxyFixture {
         NetworkMap map = new NetworkMap("node", Map.of(), Map.of("node", host), Map.of(), Map.copyOf(tasks));
         ProxySettings settings = new ProxySettings(
                 httpPort, httpsPort, trustedProxies, proxyProtocolPeers, clientIpHeader, THUMBPRINT, true, List.of());
-        TaskServers servers = new TaskServers(map, Optional.empty());
+        TaskServers servers = new TaskServers(map, Optional.empty(), splits);
         return ProxyPlan.of(
                 settings, sites, certificates, OptionMaps.of(sites, passwords, maintenance), servers, "127.0.0.1:8023");
     }

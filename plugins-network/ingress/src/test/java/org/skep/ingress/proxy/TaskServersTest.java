@@ -41,7 +41,7 @@ class TaskServersTest {
 
     @Test
     void usesOverlayAddressesAndHostPortsOfServingTasks() {
-        TaskServers servers = new TaskServers(map(), Optional.of("169.254.51.1"));
+        TaskServers servers = new TaskServers(map(), Optional.of("169.254.51.1"), Map.of());
 
         assertThat(servers.of(BINDING))
                 .containsExactlyInAnyOrder(
@@ -52,7 +52,7 @@ class TaskServersTest {
 
     @Test
     void hostWithoutOverlayNetworksReachesOnlyHostPorts() {
-        TaskServers servers = new TaskServers(map(), Optional.empty());
+        TaskServers servers = new TaskServers(map(), Optional.empty(), Map.of());
 
         assertThat(servers.of(BINDING)).extracting(Server::taskId).containsExactly("process");
         assertThat(servers.hasUnreachableTask("web")).isTrue();

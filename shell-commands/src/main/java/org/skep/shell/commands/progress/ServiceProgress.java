@@ -55,7 +55,12 @@ final class ServiceProgress {
         if (convergence.total() <= MAX_BARS) {
             lines.addAll(bars(convergence));
         }
-        if (status.state() == ServiceStatus.State.SUCCEEDED) {
+        if (convergence.awaitsPromotion()) {
+            lines.add(ProgressLine.of(
+                    "verify",
+                    "Use \"service promote " + status.name() + "\" to continue, or \"service rollback " + status.name()
+                            + "\" to abort"));
+        } else if (status.state() == ServiceStatus.State.SUCCEEDED) {
             lines.add(
                     convergence.job()
                             ? new ProgressLine("job complete", "job complete", "job complete")
@@ -71,7 +76,7 @@ final class ServiceProgress {
 
     private static List<ProgressLine> overall(ServiceState convergence) {
         if (convergence.global() && convergence.total() == 0) {
-            return List.of(ProgressLine.of("overall progress", "waiting for new tasks" + preStartSuffix(convergence)));
+            return List.of(ProgressLine.of("overall progress", "waiting for new tasks" + waitSuffix(convergence)));
         }
         if (convergence.job()) {
             return List.of(
@@ -85,16 +90,19 @@ final class ServiceProgress {
                 "overall progress",
                 (convergence.update() == UpdateState.ROLLBACK_STARTED ? "rolling back update: " : "")
                         + Math.min(convergence.done(), convergence.total()) + " out of " + convergence.total()
-                        + " tasks" + preStartSuffix(convergence)));
+                        + " tasks" + waitSuffix(convergence)));
     }
 
-    /** Names the pre-start step that the tasks wait for; empty if the tasks wait for no step. */
-    static String preStartSuffix(ServiceState convergence) {
+    /** Names the pre-start step, the canaries or the checks that the tasks wait for; otherwise empty. */
+    static String waitSuffix(ServiceState convergence) {
         if (convergence.held()) {
             return " (" + convergence.waitReason() + ")";
         }
         Service service = convergence.service();
-        return PreStartSteps.isBlocking(service) ? " (" + PreStartSteps.describe(service) + ")" : "";
+        if (PreStartSteps.isBlocking(service)) {
+            return " (" + PreStartSteps.describe(service) + ")";
+        }
+        return convergence.checking() ? " (" + service.getUpdateStatus().getMessage() + ")" : "";
     }
 
     private static long maxActiveTasks(ServiceState convergence) {

@@ -53,6 +53,12 @@ public record StackConvergence(
                 new FailureReport(control, session).print(status);
                 throw notConverged(stack, status);
             }
+            if (status.services().stream()
+                    .anyMatch(service -> service.serviceState().awaitsPromotion())) {
+                session.out()
+                        .println("Use \"stack promote " + stack + "\" to continue, or \"stack rollback " + stack
+                                + "\" to abort");
+            }
         } catch (InterruptedException e) {
             throw new StillRunning(
                     "Operation continuing in background.\nUse `stack ps " + stack + "` to check progress.");
@@ -102,7 +108,7 @@ public record StackConvergence(
             return ProgressLine.of(name, "running, but unhealthy");
         }
         String text = name + ": " + Math.min(convergence.done(), convergence.total()) + " out of " + convergence.total()
-                + (convergence.job() ? " tasks completed" : " tasks") + ServiceProgress.preStartSuffix(convergence);
+                + (convergence.job() ? " tasks completed" : " tasks") + ServiceProgress.waitSuffix(convergence);
         return switch (serviceStatus.state()) {
             case FAILED -> new ProgressLine(name, text + ": " + serviceStatus.reason(), text);
             case WAITING -> new ProgressLine(name, text + ": " + convergence.waitReason(), text);

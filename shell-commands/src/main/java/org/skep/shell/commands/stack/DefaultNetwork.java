@@ -40,6 +40,7 @@ final class DefaultNetwork {
                 project.volumes(),
                 project.secrets(),
                 project.configs(),
+                project.rollbackOnFailure(),
                 project.problems());
     }
 

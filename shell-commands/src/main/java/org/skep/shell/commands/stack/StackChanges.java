@@ -10,7 +10,6 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.shell.commands.field.SpecChanges;
-import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.service.WaitOptions;
 
 /** Formats the changes to the objects of a stack. */
@@ -37,13 +36,11 @@ public final class StackChanges {
             List<StackChange> changes,
             WaitOptions waitOptions,
             Session session,
-            StackConvergence convergence)
+            WaitOptions.WaitAction wait)
             throws InterruptedException {
         List<String> steps = progressLines(changes);
         return waitOptions.printAndWait(
-                session,
-                steps.isEmpty() ? "Stack " + stack + " has not changed" : String.join("\n", steps),
-                quiet -> convergence.await(stack, StackConvergence.goals(changes), quiet));
+                session, steps.isEmpty() ? "Stack " + stack + " has not changed" : String.join("\n", steps), wait);
     }
 
     /** Returns one line for each changed object, in Docker's format. */

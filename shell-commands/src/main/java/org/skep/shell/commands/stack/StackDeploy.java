@@ -31,7 +31,6 @@ import org.skep.protocol.stack.StackSpec;
 import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.feature.BuildOverrides;
 import org.skep.shell.commands.feature.ImageBuilder;
-import org.skep.shell.commands.progress.StackConvergence;
 import org.skep.shell.commands.service.Requesters;
 import org.skep.shell.commands.service.WaitOptions;
 import org.skep.shell.feature.Features;
@@ -88,6 +87,11 @@ public final class StackDeploy implements ShellCommand {
     @Option(names = "--prune", description = "Remove objects that are no longer in the Compose files, except volumes")
     private boolean prune;
 
+    @Option(
+            names = "--rollback-on-failure",
+            description = "If a service or a step fails, return the whole stack to its previous revision")
+    private Boolean rollbackOnFailure;
+
     @Option(names = "--dry-run", description = "Show the changes without applying them")
     private boolean dryRun;
 
@@ -134,6 +138,7 @@ public final class StackDeploy implements ShellCommand {
             features.require(ImageBuilder.class, BUILD_OPERATION);
         }
         List<StackChange> changes;
+        boolean rollsBack;
         try (ExtractedProject archive = new ExtractedProject(BUILD_DIRECTORY)) {
             ArchiveReader archiveReader = build ? archive::extract : ArchivedFiles::read;
             Project loadedProject = fileOptions.read(session, stack, directory, serviceOptions.all(), archiveReader);
@@ -142,11 +147,13 @@ public final class StackDeploy implements ShellCommand {
             if (failure.isPresent()) {
                 return failure.get();
             }
+            rollsBack = rollbackOnFailure != null ? rollbackOnFailure : loadedProject.rollbackOnFailure();
             try (SwarmBuilds.Reservation ignored = reserveImages(loadedProject)) {
                 changes = deploy(
                         build
                                 ? buildImages(loadedProject, archive, session)
                                 : StackImages.keepBuiltImages(loadedProject, control),
+                        rollsBack,
                         session);
             }
         }
@@ -154,14 +161,17 @@ public final class StackDeploy implements ShellCommand {
             return StackChanges.diffOutcome(changes);
         }
         return StackChanges.printAndWait(
-                stack, changes, waitOptions, session, new StackConvergence(control, clock, session));
+                stack, changes, waitOptions, session, quiet -> new ReleaseWaiter(control, clock, session, stack)
+                        .await(changes, rollsBack, quiet));
     }
 
-    private List<StackChange> deploy(Project loaded, Session session) throws InterruptedException {
+    private List<StackChange> deploy(Project loaded, boolean rollsBack, Session session) throws InterruptedException {
         ProjectProblems.warnAboutBuilds(loaded, session);
         Project project = DefaultNetwork.omitIfUnsupported(loaded, control, session);
         List<ServiceSpec> services = imageOptions.resolveImages(StackSpecs.services(project), control, session);
-        StackSpec spec = StackSpecs.of(project, StackImages.withSources(services, control, builds));
+        StackSpec spec = StackSpecs.of(project, StackImages.withSources(services, control, builds)).toBuilder()
+                .setRollbackOnFailure(rollsBack)
+                .build();
         // rehearse() is a dry run of the deploy.
         return dryRun
                 ? control.stacks().rehearse(stack, spec, prune)

@@ -1,7 +1,9 @@
 package org.skep.shell.commands.stack;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -18,6 +20,8 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Times;
 import org.skep.protocol.control.StackRevision;
+import org.skep.protocol.revision.StackRelease;
+import org.skep.protocol.value.GoDuration;
 import org.skep.protocol.value.HumanDurations;
 import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.listing.TableText;
@@ -25,7 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code stack history}: lists the revisions of a stack and the users who deployed them. */
+/** {@code stack history}: lists the revisions of a stack, with their users and results. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack history")
 @Needs(Permission.READ)
@@ -39,6 +43,7 @@ public final class StackHistory implements ShellCommand {
     private ListOptions options = new ListOptions();
 
     private static final int CHANGE_WIDTH = 60;
+    private static final int COMMIT_WIDTH = 7;
 
     private final Control control;
     private final InstantSource clock;
@@ -62,6 +67,15 @@ public final class StackHistory implements ShellCommand {
                 Column.of("CREATED", "Created", revision -> HumanDurations.ago(revision.getCreatedAt(), now)),
                 Column.of("BY", "By", revision -> revision.getBy().getUser()),
                 Column.of(
+                        "COMMIT",
+                        "Commit",
+                        revision -> shortCommit(revision.getRelease().getCommit(), noTrunc)),
+                Column.of("DURATION", "Duration", StackHistory::duration),
+                Column.of(
+                        "RESULT",
+                        "Result",
+                        revision -> noTrunc ? result(revision) : TableText.truncate(result(revision), CHANGE_WIDTH)),
+                Column.of(
                         "CHANGE",
                         "Change",
                         revision -> noTrunc
@@ -72,6 +86,35 @@ public final class StackHistory implements ShellCommand {
                         "CreatedAt",
                         revision -> TableText.timestamp(Times.instant(revision.getCreatedAt()))));
         return Outcome.table(columns, control.stacks().history(stack), options);
+    }
+
+    private static String shortCommit(String commit, boolean noTrunc) {
+        return noTrunc ? commit : commit.substring(0, Math.min(COMMIT_WIDTH, commit.length()));
+    }
+
+    private static String duration(StackRevision revision) {
+        if (!revision.getRelease().hasFinishedAt()) {
+            return "";
+        }
+        Duration duration = Duration.between(
+                Times.instant(revision.getCreatedAt()),
+                Times.instant(revision.getRelease().getFinishedAt()));
+        return GoDuration.print(duration.truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    private static String result(StackRevision revision) {
+        StackRelease release = revision.getRelease();
+        String result =
+                switch (release.getResult()) {
+                    case IN_PROGRESS -> "In progress";
+                    case SUCCEEDED -> "Succeeded";
+                    case FAILED -> "Failed";
+                    case ROLLED_BACK -> "Rolled back";
+                    case SUPERSEDED -> "Superseded";
+                    case ABORTED -> "Aborted";
+                    case UNKNOWN, UNRECOGNIZED -> "";
+                };
+        return release.getReason().isEmpty() ? result : result + ": " + release.getReason();
     }
 
     private static String describeChange(StackRevision revision) {

@@ -14,6 +14,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Releases;
 import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.completion.StackNames;
@@ -64,7 +65,8 @@ public final class StackRollback implements ShellCommand {
         OptionalLong target = target();
         List<StackChange> changes = control.stacks().rollback(stack, target, Requesters.of(session));
         return StackChanges.printAndWait(
-                stack, changes, waitOptions, session, new StackConvergence(control, clock, session));
+                stack, changes, waitOptions, session, quiet -> new StackConvergence(control, clock, session)
+                        .await(stack, StackConvergence.goals(changes), quiet));
     }
 
     /**
@@ -76,6 +78,7 @@ public final class StackRollback implements ShellCommand {
                 ? OptionalLong.of(revision)
                 : control.stacks().history(stack).stream()
                         .skip(1)
+                        .filter(earlier -> Releases.isRollbackTarget(earlier.getRelease()))
                         .mapToLong(StackRevision::getNumber)
                         .findFirst();
     }

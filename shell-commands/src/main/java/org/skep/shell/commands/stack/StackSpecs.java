@@ -31,6 +31,7 @@ public final class StackSpecs {
         return StackSpec.newBuilder()
                 .addAllServices(services)
                 .addAllKeptServices(project.inactive())
+                .setRollbackOnFailure(project.rollbackOnFailure())
                 .addAllNetworks(nonExternalSpecs(project.networks().values()))
                 .addAllVolumes(nonExternalSpecs(project.volumes().values()).stream()
                         // Keep only the volumes that a service mounts. Skip names that are templates, because they are

@@ -22,6 +22,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.revision.Requester;
+import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.shell.budget.ResponseBudget;
@@ -284,6 +285,11 @@ class StackCommandsTest {
                 .setBy(Requester.newBuilder().setUser("ann"))
                 .addChanges(image("nginx:1", "nginx:2"))
                 .addChanges(change(Action.UPDATE, "config", "shop_conf"))
+                .setRelease(StackRelease.newBuilder()
+                        .setCommit("0123456789abcdef")
+                        .setResult(StackRelease.Result.FAILED)
+                        .setReason("why")
+                        .setFinishedAt(Fakes.ago(50)))
                 .build());
         control.stacks.revisions.add(StackRevision.newBuilder()
                 .setNumber(1)
@@ -292,9 +298,9 @@ class StackCommandsTest {
                 .build());
 
         assertThat(printed(new StackHistory(control, CLOCK), "shop")).isEqualTo("""
-                REVISION  CREATED        BY   CHANGE
-                2         2 minutes ago  ann  shop_web: image nginx:1 -> nginx:2; shop_conf
-                1         4 minutes ago  ann  created""");
+                REVISION  CREATED        BY   COMMIT   DURATION  RESULT       CHANGE
+                2         2 minutes ago  ann  0123456  1m10s     Failed: why  shop_web: image nginx:1 -> nginx:2; shop_conf
+                1         4 minutes ago  ann                                  created""");
     }
 
     @Test

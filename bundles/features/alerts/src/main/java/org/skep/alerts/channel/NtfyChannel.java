@@ -49,8 +49,9 @@ public final class NtfyChannel implements NotificationChannel {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Content-Type", "text/plain; charset=utf-8");
         headers.put("Title", encodeHeader(MessageFormats.title(notification)));
-        headers.put("Priority", notification.resolved() ? "3" : critical ? "5" : "4");
-        headers.put("Tags", notification.resolved() ? "white_check_mark" : critical ? "rotating_light" : "warning");
+        boolean good = notification.resolved() || notification.condition().severity() == Severity.INFO;
+        headers.put("Priority", good ? "3" : critical ? "5" : "4");
+        headers.put("Tags", good ? "white_check_mark" : critical ? "rotating_light" : "warning");
         key.ifPresent(token -> headers.put("Authorization", "Bearer " + token.reveal()));
         return http.post(url, headers, MessageFormats.body(notification));
     }

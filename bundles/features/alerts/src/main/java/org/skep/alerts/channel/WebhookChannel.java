@@ -19,6 +19,7 @@ import org.skep.api.alert.Condition;
 import org.skep.api.alert.Delivery;
 import org.skep.api.alert.Notification;
 import org.skep.api.alert.NotificationChannel;
+import org.skep.api.alert.Severity;
 import org.skep.api.swarm.SecretValue;
 
 /** Sends JSON that is signed as Standard Webhooks 1.0 specifies. */
@@ -73,7 +74,8 @@ public final class WebhookChannel implements NotificationChannel {
                 field("stack", condition.stack().orElse("")),
                 field("severity", Texts.severity(condition)),
                 field("summary", condition.summary()));
-        String type = field("type", notification.resolved() ? "alert.resolved" : "alert.firing");
+        String alertType = notification.resolved() ? "alert.resolved" : "alert.firing";
+        String type = field("type", condition.severity() == Severity.INFO ? "notice" : alertType);
         String timestamp = field("timestamp", Texts.time(notification.time()));
         return "{" + type + "," + timestamp + ",\"data\":{" + data + "}}";
     }

@@ -68,6 +68,9 @@ public final class NotifierCreate implements ShellCommand {
     @Option(names = "--stack", paramLabel = "STACK", description = "Send only the alerts of this stack and down nodes")
     private String stack;
 
+    @Option(names = "--releases", description = "Also send a message for each successful release of a stack")
+    private boolean releases;
+
     private final Swarm swarm;
     private final Channels channels;
 
@@ -88,8 +91,15 @@ public final class NotifierCreate implements ShellCommand {
         Optional<SecretValue> secretKey = key == null ? Optional.empty() : Optional.of(readSecret(session, "key", key));
         channel.validate(secretUrl, secretKey);
         String id = UUID.randomUUID().toString();
-        Notifier notifier =
-                new Notifier(id, name, type, secretUrl, secretKey, Optional.ofNullable(stack), Optional.empty());
+        Notifier notifier = new Notifier(
+                id,
+                name,
+                type,
+                secretUrl,
+                secretKey,
+                Optional.ofNullable(stack),
+                Optional.empty(),
+                releases ? Optional.of(swarm.now()) : Optional.empty());
         swarm.update(tx -> create(tx, notifier));
         return Outcome.text(name);
     }

@@ -52,7 +52,8 @@ final class ServiceConditions {
             String summary = "The update of service " + service.name() + " is paused: " + service.reason();
             conditions.add(condition("update-paused", service, Severity.CRITICAL, summary, Duration.ZERO));
         } else if (service.updateState() == ServiceInfo.UpdateState.ROLLED_BACK) {
-            String summary = "The update of service " + service.name() + " failed and was rolled back";
+            String summary = "The update of service " + service.name() + " failed and was rolled back"
+                    + (service.updateFailure().isEmpty() ? "" : ": " + service.updateFailure());
             conditions.add(condition("update-rolled-back", service, Severity.WARNING, summary, Duration.ZERO));
         }
         boolean crashLooping = !service.definition().job() && tasks.stream().anyMatch(this::isCrashLooping);

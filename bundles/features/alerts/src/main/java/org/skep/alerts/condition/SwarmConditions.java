@@ -46,6 +46,7 @@ public final class SwarmConditions implements ConditionSource {
         view.services().forEach(services::check);
         new NodeConditions(view, lostNodeIds, conditions).check(nodes, services::stuckBecauseOf);
         view.backups().forEach(backup -> BackupConditions.check(backup, now, conditions));
+        ReleaseConditions.check(view, conditions);
         return conditions.toList();
     }
 }

@@ -4,22 +4,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import org.skep.alerts.AlertSettings;
 import org.skep.alerts.condition.NodeConditions;
 import org.skep.alerts.condition.NotifierConditions;
 import org.skep.alerts.state.Alert;
 import org.skep.alerts.state.Notifier;
-import org.skep.alerts.state.OutboxEntry;
 import org.skep.alerts.state.Silence;
 import org.skep.alerts.text.Texts;
 import org.skep.api.alert.Condition;
-import org.skep.api.alert.Notification;
 import org.skep.api.alert.Severity;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.RestoreOptOut;
@@ -34,9 +30,6 @@ final class AlertUpdater {
     /** With the limits on queues and notifiers, this limit keeps the plug-in within its quota of resources. */
     static final int MAX_ALERTS = 300;
 
-    /** While a notifier has this many messages queued, further alerts wait. "Resolved" messages are always queued. */
-    static final int MAX_QUEUED = 100;
-
     private static final int MAX_WRITES = 100;
 
     /** A summary may change with each poll, and each stored change is a Raft write. */
@@ -47,8 +40,7 @@ final class AlertUpdater {
     private final List<Notifier> notifiers;
     private final List<Silence> silences;
     private final Duration resolveDelay;
-    private final Map<String, Integer> queueLengths = new HashMap<>();
-    private long lastSequence;
+    private final Outbox outbox;
     private int writes;
 
     AlertUpdater(SwarmTransaction tx, Instant now) {
@@ -57,10 +49,7 @@ final class AlertUpdater {
         notifiers = Notifier.all(tx).stream().filter(Notifier::enabled).toList();
         silences = Silence.active(tx, now);
         resolveDelay = AlertSettings.resolveDelay(tx);
-        for (Resource<OutboxEntry> entry : tx.resources(OutboxEntry.TYPE)) {
-            queueLengths.merge(entry.value().notifierId(), 1, Integer::sum);
-            lastSequence = Math.max(lastSequence, entry.value().sequence());
-        }
+        outbox = new Outbox(tx, now);
     }
 
     /** @return false if the transaction is full, so that another transaction must continue */
@@ -133,7 +122,7 @@ final class AlertUpdater {
         boolean matches = notifier.stack().isEmpty()
                 || notifier.stack().equals(condition.stack())
                 || condition.type().equals(NodeConditions.NODE_DOWN);
-        return matches && queueLengths.getOrDefault(notifier.id(), 0) < MAX_QUEUED;
+        return matches && outbox.hasRoom(notifier);
     }
 
     /** The resolve delay also applies to pending alerts, so that a condition with short gaps still fires. */
@@ -163,10 +152,7 @@ final class AlertUpdater {
     }
 
     private void enqueue(Notifier notifier, Instant time, boolean resolved, Condition condition) {
-        Notification notification = new Notification("msg_" + UUID.randomUUID(), time, resolved, condition);
-        OutboxEntry entry = new OutboxEntry(notifier.id(), ++lastSequence, notification, 0, now, "", Optional.empty());
-        tx.put(OutboxEntry.TYPE, entry.name(), entry);
-        queueLengths.merge(notifier.id(), 1, Integer::sum);
+        outbox.add(notifier, time, resolved, condition);
         writes++;
     }
 

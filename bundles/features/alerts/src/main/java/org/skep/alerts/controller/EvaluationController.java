@@ -71,6 +71,7 @@ public final class EvaluationController implements Controller {
         while (!complete) {
             complete = swarm.compute(tx -> new AlertUpdater(tx, now).apply(observation));
         }
+        swarm.update(tx -> ReleaseAnnouncer.announce(tx, now));
         return Optional.of(MIN_INTERVAL);
     }
 }

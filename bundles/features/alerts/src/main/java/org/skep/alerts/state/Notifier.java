@@ -1,5 +1,6 @@
 package org.skep.alerts.state;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.skep.api.ErrorCodes;
@@ -16,6 +17,7 @@ import org.skep.api.swarm.SwarmView;
  * @param type the type of the notifier's channel
  * @param stack the stack that the notifier is limited to
  * @param disabledReason why the notifier receives no more messages
+ * @param releasesSince set if the notifier also receives the releases that succeed after this time
  */
 public record Notifier(
         String id,
@@ -24,8 +26,8 @@ public record Notifier(
         SecretValue url,
         Optional<SecretValue> key,
         Optional<String> stack,
-        Optional<String> disabledReason) {
-
+        Optional<String> disabledReason,
+        Optional<Instant> releasesSince) {
     public static final ResourceType<Notifier> TYPE = ResourceType.of("notifier", Notifier.class);
 
     public static List<Notifier> all(SwarmView view) {
@@ -46,6 +48,10 @@ public record Notifier(
     }
 
     public Notifier disabled(String reason) {
-        return new Notifier(id, name, type, url, key, stack, Optional.of(reason));
+        return new Notifier(id, name, type, url, key, stack, Optional.of(reason), releasesSince);
+    }
+
+    public Notifier announcedUntil(Instant time) {
+        return new Notifier(id, name, type, url, key, stack, disabledReason, Optional.of(time));
     }
 }

@@ -32,6 +32,7 @@ import org.skep.api.alert.Condition;
 import org.skep.api.alert.ConditionSource;
 import org.skep.api.alert.Delivery;
 import org.skep.api.alert.Severity;
+import org.skep.api.swarm.ReleaseInfo;
 import org.skep.api.swarm.RestoreOptOut;
 import org.skep.api.swarm.SecretValue;
 import org.skep.testkit.TestSwarm;
@@ -78,8 +79,8 @@ class AlertControllersTest {
     /** The notifier's URL is its name. */
     private void addNotifier(String name, Optional<String> stack) throws InterruptedException {
         String id = UUID.randomUUID().toString();
-        Notifier notifier =
-                new Notifier(id, name, "fake", new SecretValue(name), Optional.empty(), stack, Optional.empty());
+        Notifier notifier = new Notifier(
+                id, name, "fake", new SecretValue(name), Optional.empty(), stack, Optional.empty(), Optional.empty());
         swarm.swarm().update(tx -> tx.put(Notifier.TYPE, name, notifier));
     }
 
@@ -289,7 +290,14 @@ class AlertControllersTest {
         try (Receiver receiver = new Receiver()) {
             channels.addChannel(new NtfyChannel(new HttpSender()));
             Notifier notifier = new Notifier(
-                    "id", "ops", "ntfy", receiver.url(), Optional.empty(), Optional.empty(), Optional.empty());
+                    "id",
+                    "ops",
+                    "ntfy",
+                    receiver.url(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
             swarm.swarm().update(tx -> tx.put(Notifier.TYPE, "ops", notifier));
             receiver.respond(400, Map.of());
             report(broken("bad"));
@@ -516,10 +524,34 @@ class AlertControllersTest {
         report(IntStream.range(0, 350).mapToObj(i -> broken("web" + i)).toArray(Condition[]::new));
         pass(75);
         assertThat(states()).hasSize(AlertUpdater.MAX_ALERTS);
-        assertThat(notifierStatus().queued()).isEqualTo(AlertUpdater.MAX_QUEUED);
+        assertThat(notifierStatus().queued()).isEqualTo(Outbox.MAX_QUEUED);
 
         channel.respond("ops", Delivery.Sent::new);
         pass(120);
         assertThat(channel.accepted("ops")).hasSize(AlertUpdater.MAX_ALERTS).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void announcesEachSuccessfulReleaseOnceAndOnlyOnRequest() throws InterruptedException {
+        swarm.recordRelease("shop", ReleaseInfo.Result.SUCCEEDED);
+        Notifier team = new Notifier(
+                "t",
+                "team",
+                "fake",
+                new SecretValue("team"),
+                Optional.empty(),
+                Optional.of("shop"),
+                Optional.empty(),
+                Optional.of(swarm.now()));
+        swarm.swarm().update(tx -> tx.put(Notifier.TYPE, "team", team));
+        pass(5);
+        swarm.recordRelease("shop", ReleaseInfo.Result.FAILED);
+        swarm.recordRelease("blog", ReleaseInfo.Result.SUCCEEDED);
+        swarm.recordRelease("shop", ReleaseInfo.Result.SUCCEEDED);
+        pass(10);
+        swarm.changeLeader();
+        pass(10);
+        assertThat(channel.accepted("team")).containsExactly("firing release-succeeded/shop");
+        assertThat(channel.accepted("ops")).isEmpty();
     }
 }

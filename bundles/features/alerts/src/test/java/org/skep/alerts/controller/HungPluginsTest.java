@@ -58,7 +58,14 @@ class HungPluginsTest {
 
     private void addNotifier(String name) throws InterruptedException {
         Notifier notifier = new Notifier(
-                name, name, "fake", new SecretValue(name), Optional.empty(), Optional.empty(), Optional.empty());
+                name,
+                name,
+                "fake",
+                new SecretValue(name),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
         swarm.swarm().update(tx -> tx.put(Notifier.TYPE, name, notifier));
     }
 

@@ -171,6 +171,7 @@ public record ProjectImages(ProjectEngine engine, Features features) {
                 volumes,
                 project.secrets(),
                 project.configs(),
+                project.rollbackOnFailure(),
                 project.problems());
     }
 

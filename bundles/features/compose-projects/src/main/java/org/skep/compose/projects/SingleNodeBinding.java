@@ -44,6 +44,7 @@ record SingleNodeBinding(String nodeId) {
                 project.volumes(),
                 project.secrets(),
                 project.configs(),
+                /* rollbackOnFailure= */ false,
                 project.problems());
     }
 

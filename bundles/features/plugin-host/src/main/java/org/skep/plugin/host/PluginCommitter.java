@@ -11,6 +11,7 @@ import org.skep.control.access.PluginChangeListener;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.authz.CallAuthorization;
+import org.skep.control.server.service.CheckedUpdateWriter;
 import org.skep.control.server.service.JobRuns;
 import org.skep.control.server.service.ManagedScaling;
 import org.skep.control.server.service.ServiceWriter;
@@ -210,6 +211,7 @@ public record PluginCommitter(ManagerStore store, ServiceWriter services, Plugin
                             job -> JobRuns.stop(
                                     tx, job, stop.getNumber(), stop.getFailed(), printable(stop.getReason()), now));
                 }
+                case DECIDE_UPDATE -> decide(tx, write.getDecideUpdate(), changes);
                 case PUT, DELETE, EVENT -> {}
                 case WRITE_NOT_SET ->
                     throw ControlErrors.notSupported(
@@ -226,6 +228,23 @@ public record PluginCommitter(ManagerStore store, ServiceWriter services, Plugin
         write.accept(before);
         if (!tx.services().get(id).orElseThrow().equals(before)) {
             changes.add(new ServiceChange(Names.of(before), description));
+        }
+    }
+
+    private static void decide(Transaction tx, PluginWrite.DecideUpdate decision, List<ServiceChange> changes) {
+        String id = decision.getServiceId();
+        if (decision.hasPass()) {
+            // Not audited: each step of an update passes each check.
+            change(tx, id, "", new ArrayList<>(), service -> CheckedUpdateWriter.pass(tx, service, decision.getPass()));
+        } else if (decision.hasFail()) {
+            change(
+                    tx,
+                    id,
+                    "fail the update",
+                    changes,
+                    service -> CheckedUpdateWriter.fail(tx, service, printable(decision.getFail())));
+        } else {
+            change(tx, id, "promote the canaries", changes, service -> CheckedUpdateWriter.promote(tx, service));
         }
     }
 

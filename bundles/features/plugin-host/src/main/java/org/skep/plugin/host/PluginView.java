@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.skep.api.swarm.BackupInfo;
 import org.skep.api.swarm.ManagerHealth;
 import org.skep.api.swarm.NodeInfo;
+import org.skep.api.swarm.ReleaseInfo;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.SecretValue;
@@ -73,7 +74,7 @@ class PluginView implements SwarmView {
     @Override
     public List<TaskInfo> tasks(String serviceId) {
         return view.tasks().ofService(serviceId).stream()
-                .<TaskInfo>map(StoredTaskInfo::new)
+                .<TaskInfo>map(task -> new StoredTaskInfo(task, view))
                 .toList();
     }
 
@@ -88,6 +89,11 @@ class PluginView implements SwarmView {
     @Override
     public Optional<NodeInfo> node(String id) {
         return view.nodes().get(id).map(StoredNodeInfo::new);
+    }
+
+    @Override
+    public List<ReleaseInfo> releases() {
+        return ReleaseInfos.of(view);
     }
 
     @Override

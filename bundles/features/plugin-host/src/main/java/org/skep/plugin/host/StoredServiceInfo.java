@@ -3,17 +3,25 @@ package org.skep.plugin.host;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.skep.api.swarm.RevisionInfo;
 import org.skep.api.swarm.RunInfo;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceInfo;
+import org.skep.api.swarm.UpdateInfo;
 import org.skep.control.server.service.SpecDefinition;
 import org.skep.control.status.Phase;
 import org.skep.control.status.ServiceState;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.JobRun;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.Times;
+import org.skep.protocol.UpdateChecks;
+import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.UpdateHolds;
+import org.skep.protocol.UpdateStatus;
+import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.store.Revisions;
 import org.skep.store.View;
 
@@ -89,6 +97,32 @@ record StoredServiceInfo(Service service, View view, Instant now) implements Ser
     @Override
     public String updateMessage() {
         return service.getUpdateStatus().getMessage();
+    }
+
+    @Override
+    public Optional<UpdateInfo> checkedUpdate() {
+        UpdateStatus status = service.getUpdateStatus();
+        if (!status.hasChecks()) {
+            return Optional.empty();
+        }
+        UpdateChecks checks = status.getChecks();
+        UpdateConfig config = service.getSpec().getUpdate();
+        return Optional.of(new UpdateInfo(
+                Times.instant(status.getStartedAt()),
+                UpdateInfo.Stage.valueOf(checks.getStage().name()),
+                checks.getPromoted(),
+                Times.duration((config.hasMonitor() ? config : ServiceDefaults.UPDATE).getMonitor()),
+                Optional.of(Times.instant(checks.getCheckpoint().getReachedAt()))
+                        .filter(time -> checks.hasCheckpoint()),
+                checks.getCheckpoint().getPendingList().stream()
+                        .map(name -> "update." + name)
+                        .collect(Collectors.toSet()),
+                !CheckedUpdates.isInProgress(service) || !status.getFailure().isEmpty()));
+    }
+
+    @Override
+    public String updateFailure() {
+        return service.getUpdateStatus().getFailure();
     }
 
     @Override

@@ -7,13 +7,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.skep.api.swarm.TaskInfo;
+import org.skep.pki.NodeKeys.State;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
+import org.skep.protocol.placement.Outdated;
+import org.skep.store.View;
 
 /** Presents a task to plug-ins. */
-record StoredTaskInfo(Task task) implements TaskInfo {
+record StoredTaskInfo(Task task, View view) implements TaskInfo {
 
     @Override
     public String id() {
@@ -54,6 +57,14 @@ record StoredTaskInfo(Task task) implements TaskInfo {
     @Override
     public boolean stopping() {
         return task.getDesiredStateValue() > TaskState.COMPLETE_VALUE;
+    }
+
+    @Override
+    public boolean outdated() {
+        return view.services()
+                .get(task.getServiceId())
+                .filter(service -> !Outdated.test(task, service, view.nodes()::get))
+                .isEmpty();
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.skep.api.swarm.ServiceOption;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ErrorValues;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
@@ -166,6 +167,26 @@ final class TransactionRecorder extends PluginView implements SwarmTransaction {
                         .setNumber(number)
                         .setFailed(failed)
                         .setReason(reason)));
+    }
+
+    @Override
+    public void passCheck(String serviceId, ServiceOption check) {
+        decide(serviceId, PluginWrite.DecideUpdate.newBuilder().setPass(CheckedUpdates.checkName(check.label())));
+    }
+
+    @Override
+    public void failUpdate(String serviceId, String reason) {
+        decide(serviceId, PluginWrite.DecideUpdate.newBuilder().setFail(reason));
+    }
+
+    @Override
+    public void promote(String serviceId) {
+        decide(serviceId, PluginWrite.DecideUpdate.newBuilder().setPromote(true));
+    }
+
+    private void decide(String serviceId, PluginWrite.DecideUpdate.Builder decision) {
+        add(PluginWrite.newBuilder()
+                .setDecideUpdate(decision.setServiceId(requireService(serviceId).getId())));
     }
 
     @Override

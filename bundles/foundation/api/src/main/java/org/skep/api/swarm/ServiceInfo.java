@@ -2,6 +2,7 @@ package org.skep.api.swarm;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** A service and its status. */
@@ -57,6 +58,16 @@ public interface ServiceInfo {
     UpdateState updateState();
 
     String updateMessage();
+
+    /** Returns the update that is in progress or paused, if the update has canaries or checks. */
+    default Optional<UpdateInfo> checkedUpdate() {
+        return Optional.empty();
+    }
+
+    /** Returns why a check failed the last update; empty if no check failed. */
+    default String updateFailure() {
+        return "";
+    }
 
     /** Returns the active and recent runs of an on-demand job, newest first. */
     List<RunInfo> runs();

@@ -50,6 +50,19 @@ public interface SwarmTransaction extends SwarmView {
      */
     void stopRun(String serviceId, long number, boolean failed, String reason);
 
+    /** Lets an update continue past its current checkpoint, as far as this check is concerned. See {@link UpdateInfo}. */
+    void passCheck(String serviceId, ServiceOption check);
+
+    /**
+     * Fails the update that is in progress, if the update has checks. The update's failure action applies.
+     *
+     * @param reason completes the sentence "The update failed because ..."
+     */
+    void failUpdate(String serviceId, String reason);
+
+    /** Continues an update beyond its canaries, once all checks have passed again. Fails unless the canaries run. */
+    void promote(String serviceId);
+
     /**
      * Adds an event of type {@code plugin} to {@code events} on every manager.
      *

@@ -26,6 +26,9 @@ public interface SwarmView {
 
     Optional<NodeInfo> node(String id);
 
+    /** Returns the releases of all stacks, newest first within each stack. */
+    List<ReleaseInfo> releases();
+
     ManagerHealth managers();
 
     /** Returns why the drain of a node cannot move a volume, by the volume's name; empty if no move has failed. */

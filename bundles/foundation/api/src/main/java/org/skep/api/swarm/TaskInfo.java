@@ -40,6 +40,9 @@ public interface TaskInfo {
     /** Whether the swarm has decided to stop or remove the task. */
     boolean stopping();
 
+    /** Whether the task differs from its service's specification, so that an update replaces the task. */
+    boolean outdated();
+
     /** Returns the task's error, or an empty string. */
     String error();
 

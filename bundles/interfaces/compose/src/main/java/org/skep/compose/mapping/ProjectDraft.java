@@ -61,6 +61,8 @@ public final class ProjectDraft implements ProjectDeclarations {
     /** Whether the files have a {@code services} mapping, valid or not. */
     private boolean hasServicesKey;
 
+    private boolean rollbackOnFailure;
+
     /**
      * @param profiles the active profiles
      * @param requestedServices the services that the user named; naming an inactive service activates its profiles
@@ -95,7 +97,20 @@ public final class ProjectDraft implements ProjectDeclarations {
         if (!hasServicesKey && problems.entries().stream().noneMatch(ProblemCollector.Entry::fatal)) {
             problems.error(node.position(), "the 'services' key is missing");
         }
-        return new Project(name, services, inactiveServiceNames, usedNetworks, volumes, secrets, configs, List.of());
+        return new Project(
+                name,
+                services,
+                inactiveServiceNames,
+                usedNetworks,
+                volumes,
+                secrets,
+                configs,
+                rollbackOnFailure,
+                List.of());
+    }
+
+    void rollbackOnFailure(boolean enabled) {
+        rollbackOnFailure = enabled;
     }
 
     void networks(Map<String, ResourceDraft> drafts) {

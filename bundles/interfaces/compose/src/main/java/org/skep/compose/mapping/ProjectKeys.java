@@ -3,6 +3,7 @@ package org.skep.compose.mapping;
 import org.skep.compose.schema.KeyTable;
 import org.skep.compose.schema.MergeRule;
 import org.skep.compose.schema.NamedMapParser;
+import org.skep.compose.schema.ScalarParser;
 import org.skep.compose.schema.SchemaKey;
 
 /** The top-level keys of a Compose file. This table is the root of the schema. */
@@ -16,6 +17,15 @@ public final class ProjectKeys {
                     "include",
                     "Other Compose files to include, each with its own directory and `.env`. The including file takes precedence."),
             SchemaKey.unsupported("models", "services can run only images"),
+            SchemaKey.group(
+                    "x-skep",
+                    KeyTable.<ProjectDraft>of(
+                            SchemaKey.of(
+                                    "rollback-on-failure",
+                                    ScalarParser.BOOLEAN,
+                                    ProjectDraft::rollbackOnFailure,
+                                    "Whether `stack deploy` returns the whole stack to its previous revision after a failure.")),
+                    ""),
             SchemaKey.of("networks", TopLevelResourceKeys.NETWORKS, ProjectDraft::networks, "Networks."),
             SchemaKey.of("volumes", TopLevelResourceKeys.VOLUMES, ProjectDraft::volumes, "Volumes."),
             SchemaKey.of("secrets", TopLevelResourceKeys.SECRETS, ProjectDraft::secrets, "Secrets."),

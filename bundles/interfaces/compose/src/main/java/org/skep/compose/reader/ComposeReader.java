@@ -52,6 +52,7 @@ public final class ComposeReader {
                 project.volumes(),
                 project.secrets(),
                 project.configs(),
+                project.rollbackOnFailure(),
                 problems(collected));
     }
 

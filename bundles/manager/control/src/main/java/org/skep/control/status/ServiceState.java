@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Node;
 import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.PreStartSteps;
@@ -164,6 +165,16 @@ public record ServiceState(
         return update() == UpdateStatus.UpdateState.UPDATING || update() == UpdateStatus.UpdateState.ROLLBACK_STARTED;
     }
 
+    /** Whether an update with canaries or checks is in progress. A check can fail the update until its end. */
+    public boolean checking() {
+        return CheckedUpdates.isInProgress(service);
+    }
+
+    /** Whether the update continues only after a user has promoted the canaries. */
+    public boolean awaitsPromotion() {
+        return CheckedUpdates.awaitsPromotion(service);
+    }
+
     public boolean paused() {
         return update() == UpdateStatus.UpdateState.PAUSED || update() == UpdateStatus.UpdateState.ROLLBACK_PAUSED;
     }
@@ -173,8 +184,17 @@ public record ServiceState(
      * specification, and a manual rollback does not.
      */
     public boolean rolledBackAutomatically() {
-        return switch (update()) {
-            case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED -> !service.hasPreviousSpec();
+        return rolledBack() && !service.hasPreviousSpec();
+    }
+
+    /** Whether the last update is or was a rollback. */
+    public boolean rolledBack() {
+        return isRollback(update());
+    }
+
+    public static boolean isRollback(UpdateStatus.UpdateState state) {
+        return switch (state) {
+            case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED -> true;
             default -> false;
         };
     }
@@ -239,7 +259,9 @@ public record ServiceState(
                                         .filter(error -> !error.isEmpty() && !message.contains(error)))
                         .collect(Collectors.joining(": "));
             case UPDATING -> {
-                if (service.getUpdateStatus().getHeldBack()) {
+                if (service.getUpdateStatus().getHeldBack()
+                        || service.getUpdateStatus().getChecks().getCheckpoint().getPendingCount() > 0
+                        || awaitsPromotion()) {
                     yield message;
                 }
                 yield complete() ? "an update is in progress" : describeMissingTasks();
@@ -267,5 +289,32 @@ public record ServiceState(
                 .map(SlotStatus::toString);
         String count = done + " of " + total + (job() ? " tasks have completed" : " tasks are running");
         return Stream.concat(Stream.of(count), slotDescriptions).collect(Collectors.joining("; "));
+    }
+
+    /**
+     * Returns why the update was rolled back. The update message names the cause only while the rollback is in
+     * progress, so afterwards the last failed task is used.
+     */
+    public String rollbackReason() {
+        String failure = service.getUpdateStatus().getFailure();
+        if (!failure.isEmpty()) {
+            return "update rolled back because " + failure;
+        }
+        return update() == UpdateStatus.UpdateState.ROLLBACK_STARTED
+                ? service.getUpdateStatus().getMessage()
+                : "update rolled back"
+                        + lastFailure
+                                .filter(task -> !error(task).isEmpty())
+                                .map(task -> " due to failure of " + describe(task) + ": " + error(task))
+                                .orElse("");
+    }
+
+    private static String error(Task task) {
+        return task.getPreStartTimedOut() ? "timed out" : task.getStatus().getErr();
+    }
+
+    private static String describe(Task task) {
+        String step = PreStartSteps.isStep(task) ? "pre-start step " + task.getPreStartStep() + " in " : "";
+        return step + "task " + task.getId();
     }
 }

@@ -7,12 +7,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.control.status.ServiceStatus.State;
-import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
-import org.skep.protocol.UpdateStatus.UpdateState;
 
 /**
  * Evaluates one service against its goal. Tracks the facts that a single status snapshot ({@link ServiceState}) cannot
@@ -43,6 +41,7 @@ final class ServiceTracker {
     private final Goal goal;
     private ServiceState serviceState;
     private boolean sawUpdate;
+    private boolean sawChecks;
     private Optional<Rollback> rollback = Optional.empty();
     private Optional<Instant> runningSince = Optional.empty();
     private int failedVerifications;
@@ -77,37 +76,15 @@ final class ServiceTracker {
         }
         serviceState = next;
         sawUpdate |= next.updating();
-        if (rollback.isEmpty() && next.rolledBackAutomatically() && failsOnRollback()) {
-            rollback = Optional.of(new Rollback(rollbackReason(), next.lastFailure()));
+        sawChecks |= next.checking();
+        if (rollback.isEmpty()
+                && (next.rolledBackAutomatically() && failsOnRollback() || sawChecks && next.rolledBack())) {
+            rollback = Optional.of(new Rollback(next.rollbackReason(), next.lastFailure()));
         }
     }
 
     private boolean failsOnRollback() {
         return goal == Goal.CHANGED || goal == Goal.UPDATED || goal == Goal.CONVERGED && sawUpdate;
-    }
-
-    /**
-     * Returns why the update was rolled back. The update message names the cause only while the rollback is in
-     * progress, so afterwards the last failed task is used.
-     */
-    private String rollbackReason() {
-        return serviceState.update() == UpdateState.ROLLBACK_STARTED
-                ? serviceState.service().getUpdateStatus().getMessage()
-                : "update rolled back"
-                        + serviceState
-                                .lastFailure()
-                                .filter(task -> !error(task).isEmpty())
-                                .map(task -> " due to failure of " + describe(task) + ": " + error(task))
-                                .orElse("");
-    }
-
-    private static String error(Task task) {
-        return task.getPreStartTimedOut() ? "timed out" : task.getStatus().getErr();
-    }
-
-    private static String describe(Task task) {
-        String step = PreStartSteps.isStep(task) ? "pre-start step " + task.getPreStartStep() + " in " : "";
-        return step + "task " + task.getId();
     }
 
     /**
@@ -147,6 +124,9 @@ final class ServiceTracker {
                     serviceState.updating() && serviceState.phase() != Phase.STUCK && !serviceState.waiting();
             return rollingBack ? State.IN_PROGRESS : State.FAILED;
         }
+        if (serviceState.checking() && goal != Goal.DEPENDENCY) {
+            return stateOfCheckedUpdate(required);
+        }
         boolean up = required.healthy() ? serviceState.complete() : serviceState.started();
         boolean reached =
                 switch (goal) {
@@ -161,6 +141,17 @@ final class ServiceTracker {
             return monitorLeft.isZero() ? State.SUCCEEDED : State.VERIFYING;
         }
         if (!reached && hasFailed(required)) {
+            return State.FAILED;
+        }
+        return serviceState.waiting() ? State.WAITING : State.IN_PROGRESS;
+    }
+
+    /** A command that has changed the service does not wait for a user to promote the canaries. */
+    private State stateOfCheckedUpdate(Requirements required) {
+        if (serviceState.awaitsPromotion() && goal != Goal.CONVERGED && goal != Goal.UPDATED) {
+            return State.SUCCEEDED;
+        }
+        if (hasFailed(required)) {
             return State.FAILED;
         }
         return serviceState.waiting() ? State.WAITING : State.IN_PROGRESS;

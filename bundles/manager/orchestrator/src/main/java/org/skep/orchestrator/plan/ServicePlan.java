@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.JobRun;
 import org.skep.protocol.JobStatus;
 import org.skep.protocol.Service;
@@ -180,6 +181,19 @@ public final class ServicePlan {
         return TaskFactory.newTask(service, slot, desired, view, now);
     }
 
+    /** Returns the service as its tasks must be, apart from the canaries: unchanged until the canaries are promoted. */
+    public Service stableService() {
+        if (!CheckedUpdates.isUnpromoted(service)) {
+            return service;
+        }
+        return service.toBuilder()
+                .setSpec(service.getPreviousSpec())
+                .setSpecVersion(service.getPreviousSpecVersion())
+                .clearPreStart()
+                .clearHeldBy()
+                .build();
+    }
+
     public void create(SlotKey slot, TaskState desired) {
         if (reserve(roomForReplacements)) {
             steps.add(new Step(service, List.of(), TaskState.SHUTDOWN, false, List.of(newTask(slot, desired))));
@@ -191,7 +205,7 @@ public final class ServicePlan {
         if (waitsForPreStart(slot) || !reserve(roomForTasks)) {
             return;
         }
-        Task newTask = newTask(slot, TaskState.READY);
+        Task newTask = TaskFactory.newTask(stableService(), slot, TaskState.READY, view, now);
         boolean slotIsFree =
                 Slot.allTasks(service, view, slot).allMatch(task -> TaskStates.hasReleasedSlot(task, view));
         steps.add(new Step(

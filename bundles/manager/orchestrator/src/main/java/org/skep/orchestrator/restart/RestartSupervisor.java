@@ -5,7 +5,9 @@ import java.util.List;
 import org.skep.orchestrator.plan.RestartRules;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.Slot;
+import org.skep.orchestrator.plan.TaskFactory;
 import org.skep.orchestrator.plan.TaskStates;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -20,13 +22,28 @@ public final class RestartSupervisor {
     private RestartSupervisor() {}
 
     public static void reconcileSlot(ServicePlan plan, Slot slot) {
+        Service service = plan.service();
+        if (!CheckedUpdates.isUnpromoted(service)) {
+            reconcileTasks(plan, slot, service);
+            return;
+        }
+        // A canary and the old task beside it are restarted independently, each in its own revision.
+        List<Task> canaries = slot.tasks().stream()
+                .filter(task -> task.getSpecVersion().equals(service.getSpecVersion()))
+                .toList();
+        reconcileTasks(plan, new Slot(slot.key(), canaries), service);
+        reconcileTasks(plan, slot.without(canaries), plan.stableService());
+    }
+
+    /** @param service has the specification that the tasks must run */
+    private static void reconcileTasks(ServicePlan plan, Slot slot, Service service) {
         List<Task> active = slot.activeTasks();
         List<Task> toReplace =
                 active.stream().filter(task -> needsReplacement(task, plan)).toList();
         if (!toReplace.isEmpty()) {
-            replaceTasks(plan, slot, active, toReplace);
+            replaceTasks(plan, slot, service, toReplace);
         } else if (active.size() > 1) {
-            stopSurplus(plan, active);
+            stopSurplus(plan, service, active);
         }
     }
 
@@ -41,16 +58,16 @@ public final class RestartSupervisor {
                 && now.isBefore(Times.instant(task.getCrashLoop().getNextTry()));
     }
 
-    private static void replaceTasks(ServicePlan plan, Slot slot, List<Task> active, List<Task> toReplace) {
+    private static void replaceTasks(ServicePlan plan, Slot slot, Service service, List<Task> toReplace) {
         Task newest = toReplace.get(toReplace.size() - 1);
-        boolean alreadyReplaced = active.stream()
+        boolean alreadyReplaced = slot.activeTasks().stream()
                 .anyMatch(task -> !toReplace.contains(task)
-                        && !Outdated.test(task, plan.service(), plan.view().nodes()::get));
+                        && !Outdated.test(task, service, plan.view().nodes()::get));
         boolean restart = RestartRules.shouldRestart(newest, slot) || new VolumeUse(plan.view()).mustStop(newest);
         if (alreadyReplaced || !restart) {
             toReplace.forEach(task -> plan.setDesiredState(task, TaskState.SHUTDOWN));
         } else {
-            plan.replace(toReplace, newReplacement(plan, slot, newest, toReplace));
+            plan.replace(toReplace, newReplacement(plan, slot, service, toReplace));
         }
     }
 
@@ -58,8 +75,10 @@ public final class RestartSupervisor {
      * Creates the replacement task. The desired state is READY if the replacement must wait for a restart delay or for
      * old tasks to stop; otherwise the replacement starts at once.
      */
-    private static Task newReplacement(ServicePlan plan, Slot slot, Task newest, List<Task> toReplace) {
-        Task.Builder replacement = plan.newTask(slot.key(), TaskState.READY).toBuilder();
+    private static Task newReplacement(ServicePlan plan, Slot slot, Service service, List<Task> toReplace) {
+        Task newest = toReplace.get(toReplace.size() - 1);
+        Task.Builder replacement =
+                TaskFactory.newTask(service, slot.key(), TaskState.READY, plan.view(), plan.now()).toBuilder();
         if (!TaskStates.isDisplaced(newest, plan.view())) {
             replacement.setCrashLoop(RestartBackoff.nextCrashLoop(newest, replacement.build(), plan.now()));
         }
@@ -75,12 +94,12 @@ public final class RestartSupervisor {
      * Once an up-to-date task is running, stops the slot's other tasks. Slots with a move in progress are left to
      * the task mover.
      */
-    private static void stopSurplus(ServicePlan plan, List<Task> active) {
+    private static void stopSurplus(ServicePlan plan, Service service, List<Task> active) {
         if (active.stream().anyMatch(Task::hasRelocation)) {
             return;
         }
         active.stream()
-                .filter(task -> isRunningAndUpToDate(task, plan.service(), plan.view()))
+                .filter(task -> isRunningAndUpToDate(task, service, plan.view()))
                 .reduce((older, newer) -> newer)
                 .ifPresent(kept -> active.stream()
                         .filter(task -> task != kept)

@@ -217,7 +217,7 @@ public final class PreStartReconciler implements Reconciler {
                 && service.getUpdateStatus().getState() == UpdateState.UPDATING
                 && service.hasPreviousSpec();
         if (rollBack) {
-            return UpdateSupervisor.rolledBack(tx, service, task, timers.now());
+            return UpdateSupervisor.rolledBack(tx, service, UpdateStates.describeFailure(task), timers.now());
         }
         Service.Builder changed = service.toBuilder();
         changed.getPreStartBuilder().setFailed(true);

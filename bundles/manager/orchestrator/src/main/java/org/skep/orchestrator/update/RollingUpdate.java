@@ -11,6 +11,8 @@ import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.DelayedStartReconciler;
+import org.skep.orchestrator.restart.RestartSupervisor;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.Outdated;
@@ -30,6 +32,11 @@ final class RollingUpdate {
         this.plan = plan;
         this.settings = progress.settings();
         progress.slots().forEach(slot -> (slot.started() ? started : waiting).add(slot));
+        if (CheckedUpdates.isUnpromoted(plan.service())) {
+            // Until the promotion, the update consists of the slots of the canaries.
+            int missing = Math.max(0, CheckedUpdates.canaries(plan.service().getSpec()) - started.size());
+            waiting.subList(Math.min(missing, waiting.size()), waiting.size()).clear();
+        }
     }
 
     /** Returns whether a service without an update in progress needs one. */
@@ -85,6 +92,27 @@ final class RollingUpdate {
         return !waiting.isEmpty();
     }
 
+    int startedSlots() {
+        return started.size();
+    }
+
+    /** Returns whether each slot of the update has a new task that is running now. */
+    boolean areNewTasksRunning() {
+        return waiting.isEmpty()
+                && started.stream().allMatch(slot -> slot.slot().activeTasks().stream()
+                        .anyMatch(task -> RestartSupervisor.isRunningAndUpToDate(task, plan.service(), plan.view())));
+    }
+
+    boolean canStartSlot() {
+        return hasWaitingSlots() && slotsToStart() > 0;
+    }
+
+    private long slotsToStart() {
+        long activeCount =
+                started.stream().filter(this::countsTowardParallelism).count();
+        return settings.parallelism() == 0 ? waiting.size() : Math.max(0, settings.parallelism() - activeCount);
+    }
+
     /** Returns whether all slots are updated and the monitoring period has elapsed. */
     boolean isDone() {
         return waiting.isEmpty()
@@ -125,25 +153,26 @@ final class RollingUpdate {
     void advance(boolean startMoreSlots) {
         started.stream()
                 .filter(slot -> slot.dirty() && slot.startingTask().isPresent())
-                .filter(slot -> !settings.startFirst() || slot.isBlockedByOldTask())
+                .filter(slot -> !settings.startFirst() || mustMakeRoom(slot))
                 .forEach(this::stopOld);
-        long activeCount =
-                started.stream().filter(this::countsTowardParallelism).count();
-        long available =
-                settings.parallelism() == 0 ? waiting.size() : Math.max(0, settings.parallelism() - activeCount);
-        if (startMoreSlots && available > 0) {
+        if (startMoreSlots) {
             waiting.stream()
                     // Slots without a running task are updated before the others.
                     .sorted(Comparator.comparing(
                             (SlotUpdate update) -> update.slot().isRunning()))
-                    .limit(available)
+                    .limit(slotsToStart())
                     .forEach(update -> startSlot(update.slot()));
         }
     }
 
     /** Returns whether an old task must stop before its replacement can start, although the order is start-first. */
     boolean stopsFirst() {
-        return settings.startFirst() && started.stream().anyMatch(SlotUpdate::isBlockedByOldTask);
+        return settings.startFirst() && started.stream().anyMatch(this::mustMakeRoom);
+    }
+
+    /** No old task stops for a canary. */
+    private boolean mustMakeRoom(SlotUpdate slot) {
+        return slot.isBlockedByOldTask() && !CheckedUpdates.isUnpromoted(plan.service());
     }
 
     private void stopOld(SlotUpdate update) {

@@ -1,7 +1,9 @@
 package org.skep.orchestrator.update;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Times;
@@ -36,7 +38,20 @@ record UpdateSettings(
         if (UpdateStates.isRollingBack(service)) {
             return of(spec.hasRollback() ? spec.getRollback() : DEFAULT_CONFIG, spec);
         }
-        return of(spec.hasUpdate() ? spec.getUpdate() : DEFAULT_CONFIG, spec);
+        UpdateSettings settings = of(spec.hasUpdate() ? spec.getUpdate() : DEFAULT_CONFIG, spec);
+        return CheckedUpdates.isUnpromoted(service) ? settings.forCanaries() : settings;
+    }
+
+    /** All canaries start at once beside the old tasks, and are monitored until the promotion. */
+    private UpdateSettings forCanaries() {
+        return new UpdateSettings(
+                0,
+                Duration.ZERO,
+                onFailure,
+                ChronoUnit.CENTURIES.getDuration(),
+                maxFailureRatio,
+                UpdateOrder.START_FIRST,
+                maxWait);
     }
 
     private static UpdateSettings of(UpdateConfig config, ServiceSpec spec) {

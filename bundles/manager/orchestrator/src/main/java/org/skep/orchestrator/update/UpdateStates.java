@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Set;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
@@ -40,6 +41,11 @@ public final class UpdateStates {
         return service.getUpdateStatus().getState() == UpdateState.ROLLBACK_STARTED;
     }
 
+    static boolean hasFailedCheck(Service service) {
+        return !isRollingBack(service)
+                && !service.getUpdateStatus().getFailure().isEmpty();
+    }
+
     static Service started(Service service, Instant now) {
         return service.toBuilder()
                 .setUpdateStatus(UpdateStatus.newBuilder()
@@ -59,11 +65,12 @@ public final class UpdateStates {
     }
 
     static Service resumed(Service service) {
-        return service.toBuilder()
-                .setUpdateStatus(service.getUpdateStatus().toBuilder()
-                        .setMessage(IN_PROGRESS_MESSAGE)
-                        .clearHeldBack())
+        UpdateStatus status = service.getUpdateStatus();
+        Service resumed = service.toBuilder()
+                .setUpdateStatus(
+                        status.toBuilder().setMessage(IN_PROGRESS_MESSAGE).clearHeldBack())
                 .build();
+        return status.hasChecks() ? CheckedUpdates.with(resumed, status.getChecks()) : resumed;
     }
 
     /** Returns whether the status message already notes that old tasks stop first despite the start-first order. */
@@ -84,6 +91,7 @@ public final class UpdateStates {
                 .setUpdateStatus(service.getUpdateStatus().toBuilder()
                         .setState(rollback ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED)
                         .setCompletedAt(Times.timestamp(now))
+                        .clearChecks()
                         .setMessage(rollback ? "rollback completed" : "update completed"))
                 .build();
     }
@@ -101,7 +109,7 @@ public final class UpdateStates {
      * Describes the failure that caused a rollback. The message includes the task's error, because the rollback
      * replaces the failed task.
      */
-    private static String describeFailure(Task failed) {
+    static String describeFailure(Task failed) {
         TaskStatus status = failed.getStatus();
         String error = status.getState() == TaskState.COMPLETE ? "task: exited with code 0" : status.getErr();
         String cause = PreStartSteps.isStep(failed)
@@ -123,7 +131,7 @@ public final class UpdateStates {
         return duration.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     }
 
-    private static Service pausedWithReason(Service service, String reason) {
+    static Service pausedWithReason(Service service, String reason) {
         boolean rollback = isRollingBack(service);
         return service.toBuilder()
                 .setUpdateStatus(service.getUpdateStatus().toBuilder()
@@ -136,7 +144,7 @@ public final class UpdateStates {
      * Restores and clears the previous spec, so a rollback cannot be rolled back. The spec gets a new version, which
      * distinguishes the rollback's tasks from the tasks before the update.
      */
-    static Service rolledBack(Service service, Task failed, Instant now) {
+    static Service rolledBack(Service service, String cause, Instant now) {
         Service.Builder restored = service.toBuilder()
                 .setSpec(service.getPreviousSpec())
                 .setSpecVersion(service.getMeta().getVersion())
@@ -145,7 +153,8 @@ public final class UpdateStates {
                 .setUpdateStatus(UpdateStatus.newBuilder()
                         .setState(UpdateState.ROLLBACK_STARTED)
                         .setStartedAt(Times.timestamp(now))
-                        .setMessage("update rolled back " + describeFailure(failed)));
+                        .setFailure(service.getUpdateStatus().getFailure())
+                        .setMessage("update rolled back " + cause));
         PreStartSteps.begin(restored);
         PreStartSteps.skipIfCompleted(restored);
         return UpdateHolds.withoutUnusedRetainedSpec(restored.build());

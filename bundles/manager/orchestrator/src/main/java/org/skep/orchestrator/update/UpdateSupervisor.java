@@ -8,11 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import org.skep.orchestrator.plan.ModeOrchestrator;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.SlotKey;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateConfig.FailureAction;
 import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.revision.Revision;
@@ -102,8 +105,19 @@ public final class UpdateSupervisor {
         RollingUpdate update = new RollingUpdate(plan, progress);
         Optional<Task> failure = update.findExcessFailure();
         Optional<Task> overdue = update.findOverdueTask();
+        UpdateChecks checks = service.getUpdateStatus().getChecks();
+        UpdateChecks nextChecks =
+                service.getUpdateStatus().hasChecks() ? Checkpoints.next(service, update, plan.now()) : checks;
+        boolean checksPassed = checks.getCheckpoint().getPendingCount() == 0;
         if (failure.isPresent() && progress.settings().onFailure() != FailureAction.CONTINUE) {
-            applyFailureAction(progress, failure.get(), plan.now());
+            Task failed = failure.get();
+            applyFailureAction(
+                    progress,
+                    UpdateStates.describeFailure(failed),
+                    current -> UpdateStates.pausedByFailure(current, failed));
+        } else if (UpdateStates.hasFailedCheck(service) && progress.settings().onFailure() != FailureAction.CONTINUE) {
+            String cause = "because " + service.getUpdateStatus().getFailure();
+            applyFailureAction(progress, cause, current -> UpdateStates.pausedWithReason(current, cause));
         } else if (overdue.isPresent()) {
             Duration limit = progress.settings().maxWait().orElseThrow();
             // Read the task again: the task's error may have changed since the last state change.
@@ -111,11 +125,13 @@ public final class UpdateSupervisor {
                     service,
                     (tx, current) -> UpdateStates.pausedByTimeout(
                             current, tx.tasks().get(overdue.get().getId()).orElse(overdue.get()), limit));
-        } else if (update.isDone()) {
+        } else if (!nextChecks.equals(checks)) {
+            updateService(service, (tx, current) -> CheckedUpdates.with(current, nextChecks));
+        } else if (update.isDone() && checksPassed && !CheckedUpdates.isUnpromoted(service)) {
             updateService(service, (tx, current) -> UpdateStates.completed(current, plan.now()));
         } else {
             Optional<String> unmetDependency = update.hasWaitingSlots() ? unmetDependency(service) : Optional.empty();
-            update.advance(unmetDependency.isEmpty());
+            update.advance(unmetDependency.isEmpty() && checksPassed);
             plan.commit(store);
             recordDependencyWait(service, unmetDependency);
             if (update.stopsFirst() && !UpdateStates.hasStopsFirstNote(service)) {
@@ -157,25 +173,24 @@ public final class UpdateSupervisor {
         return waitingForDependencies;
     }
 
-    private void applyFailureAction(UpdateProgress progress, Task failed, Instant now) throws InterruptedException {
+    private void applyFailureAction(UpdateProgress progress, String cause, UnaryOperator<Service> pause)
+            throws InterruptedException {
         Service service = progress.service();
         boolean rollBack = progress.settings().onFailure() == FailureAction.ROLLBACK
                 && !UpdateStates.isRollingBack(service)
                 && service.hasPreviousSpec();
         updateService(
                 service,
-                (tx, current) -> rollBack
-                        ? rolledBack(tx, current, failed, now)
-                        : UpdateStates.pausedByFailure(current, failed));
+                (tx, current) -> rollBack ? rolledBack(tx, current, cause, timers.now()) : pause.apply(current));
     }
 
-    static Service rolledBack(Transaction tx, Service service, Task failed, Instant now) {
+    static Service rolledBack(Transaction tx, Service service, String cause, Instant now) {
         long targetRevision = Revisions.of(tx, service.getId()).stream()
                 .filter(revision -> revision.getSpec().equals(service.getPreviousSpec()))
                 .mapToLong(Revision::getNumber)
                 .findFirst()
                 .orElse(0);
-        return Revisions.record(tx, UpdateStates.rolledBack(service, failed, now), Revisions.SWARM, targetRevision);
+        return Revisions.record(tx, UpdateStates.rolledBack(service, cause, now), Revisions.SWARM, targetRevision);
     }
 
     /**

@@ -53,6 +53,7 @@ public record ServiceWriter(
         }
         ServiceResolver.check(id, after, view);
         ServiceDependencyValidator.check(before, after, view);
+        CanaryValidator.check(after, view);
         volumes.check(after, view);
         mesh.check(before, after, view);
     }
@@ -93,6 +94,7 @@ public record ServiceWriter(
                 ServiceSpecUpdater.apply(changed, spec, service);
             }
             beginUpdate(tx, changed, now());
+            CheckedUpdateWriter.begin(changed, service);
         }
         startNextJobIteration(changed);
         tx.update(same ? changed.build() : Revisions.record(tx, changed.build(), by, 0));
@@ -104,6 +106,7 @@ public record ServiceWriter(
         Service.Builder changed = service.toBuilder();
         ServiceSpecUpdater.apply(changed, spec, service);
         beginUpdate(tx, changed, Times.timestamp(Instant.now()));
+        CheckedUpdateWriter.begin(changed, service);
         if (changed.hasJobStatus() && !OnDemandJobs.isOnDemand(spec)) {
             changed.getJobStatusBuilder().clearRuns();
         }

@@ -13,6 +13,7 @@ import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.secret.ContentWriter;
+import org.skep.control.server.service.CheckedUpdateWriter;
 import org.skep.control.server.service.ManagedScaling;
 import org.skep.control.server.service.ServiceResolver;
 import org.skep.control.server.service.ServiceSpecUpdater;
@@ -240,9 +241,10 @@ public final class StackDeployment {
             return service;
         }));
         if (rollback) {
-            changes.stream()
-                    .filter(StackChange::getRestarts)
-                    .forEach(change -> ServiceWriter.skipCompletedPreStart(tx, change.getId()));
+            changes.stream().filter(StackChange::getRestarts).forEach(change -> {
+                ServiceWriter.skipCompletedPreStart(tx, change.getId());
+                CheckedUpdateWriter.skip(tx, change.getId());
+            });
         }
         written.values().forEach(service -> updateHold(service, rollback));
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -84,7 +85,12 @@ public final class StackOperations implements ControlMethods {
                 ControlGrpc.getDeployStackMethod(),
                 call -> deploy(
                         new DeployRequest(
-                                call.getStack(), call.getSpec(), call.getPrune(), call.getBy(), /* rollbackTo= */ 0),
+                                call.getStack(),
+                                call.getSpec(),
+                                call.getPrune(),
+                                call.getBy(),
+                                /* rollbackTo= */ 0,
+                                call.getCommit()),
                         call.getDryRun()),
                 StackOperations::toChunk);
         api.addList(
@@ -108,10 +114,20 @@ public final class StackOperations implements ControlMethods {
      * A request to deploy or roll back a stack.
      *
      * @param rollbackTo the number of the revision that is restored; 0 for a normal deploy
+     * @param commit the Git commit that the specification comes from, or an empty string
      */
-    public record DeployRequest(String stack, StackSpec spec, boolean prune, Requester by, long rollbackTo) {}
+    public record DeployRequest(
+            String stack, StackSpec spec, boolean prune, Requester by, long rollbackTo, String commit) {
+        public DeployRequest(String stack, StackSpec spec, boolean prune, Requester by, long rollbackTo) {
+            this(stack, spec, prune, by, rollbackTo, "");
+        }
+    }
 
     public List<StackChange> deploy(DeployRequest request, boolean dryRun) {
+        return deploy(request, dryRun, tx -> {});
+    }
+
+    private List<StackChange> deploy(DeployRequest request, boolean dryRun, Consumer<Transaction> firstChange) {
         StackValidator.check(request.stack(), request.spec());
         // As with the rollback of a service, a faulty plug-in must not block the return to an earlier revision.
         if (request.rollbackTo() == 0) {
@@ -128,13 +144,17 @@ public final class StackOperations implements ControlMethods {
                 .map(spec -> StackErrors.withObjectName(spec.getAnnotations().getName(), () -> volumes.prepare(spec)))
                 .toList();
         DeployRequest complete = request.rollbackTo() == 0 ? withTaskPorts(request) : request;
-        return DryRunAbort.update(store, dryRun, tx -> applyDeploy(tx, complete, stackNetworks, stackVolumes));
+        return DryRunAbort.update(store, dryRun, tx -> {
+            firstChange.accept(tx);
+            return applyDeploy(tx, complete, stackNetworks, stackVolumes);
+        });
     }
 
     private DeployRequest withTaskPorts(DeployRequest request) {
         StackSpec.Builder spec = request.spec().toBuilder().clearServices();
         request.spec().getServicesList().forEach(service -> spec.addServices(extensions.withTaskPorts(store, service)));
-        return new DeployRequest(request.stack(), spec.build(), request.prune(), request.by(), request.rollbackTo());
+        return new DeployRequest(
+                request.stack(), spec.build(), request.prune(), request.by(), request.rollbackTo(), request.commit());
     }
 
     /** Whether the request removes an existing service that is not among the request's services. */
@@ -148,6 +168,9 @@ public final class StackOperations implements ControlMethods {
     private List<StackChange> applyDeploy(
             Transaction tx, DeployRequest request, List<Network> stackNetworks, List<Volume> stackVolumes) {
         StackSpec spec = request.spec();
+        ReleaseWriter releases =
+                new ReleaseWriter(request.stack(), tx, serviceWriter.clock().instant());
+        boolean hadCanaries = releases.hasCanaries();
         StackDeployment deployment = new StackDeployment(request.stack(), tx, serviceWriter, request.by());
         StackPruner pruner = new StackPruner(new StackMembers(request.stack(), tx), tx, deployment::addChange);
         if (request.prune()) {
@@ -177,7 +200,7 @@ public final class StackOperations implements ControlMethods {
             pruner.removeUnused(spec);
         }
         List<StackChange> changes = deployment.changes();
-        if (changes.stream().anyMatch(change -> change.getAction() != Action.NONE)) {
+        if (releases.isRollingBack() || changes.stream().anyMatch(change -> change.getAction() != Action.NONE)) {
             StackSpec deployed = spec.toBuilder()
                     .clearKeptServices()
                     .clearServices()
@@ -188,7 +211,13 @@ public final class StackOperations implements ControlMethods {
                     && members.services().stream().map(Names::of).noneMatch(spec.getKeptServicesList()::contains);
             StackSpec revisionSpec = coversWholeStack ? deployed : new StackRevisionBuilder(members).build(deployed);
             StackValidator.checkSize(request.stack(), revisionSpec);
-            Revisions.record(tx, request.stack(), revisionSpec, request.by(), request.rollbackTo());
+            Revision.Builder revision = Revision.newBuilder()
+                    .setStack(revisionSpec)
+                    .setBy(request.by())
+                    .setRollbackTo(request.rollbackTo());
+            releases.begin(revision, request.commit(), changes, hadCanaries);
+        } else if (request.rollbackTo() == 0) {
+            releases.retry(spec.getRollbackOnFailure());
         }
         return changes;
     }
@@ -196,11 +225,11 @@ public final class StackOperations implements ControlMethods {
     /** @param number 0 for the previous revision */
     public List<StackChange> rollback(String stack, long number, Requester by, boolean dryRun) {
         List<Revision> retained = revisions(store.view(), stack);
-        if (number == 0 && retained.size() == 1) {
-            throw SkepException.state("NO_SUCH_REVISION", "stack " + stack + " has nothing to roll back to", "");
-        }
+
         Revision target = number == 0
-                ? retained.get(1)
+                ? ReleaseWriter.previous(retained)
+                        .orElseThrow(() -> SkepException.state(
+                                "NO_SUCH_REVISION", "stack " + stack + " has nothing to roll back to", ""))
                 : retained.stream()
                         .filter(revision -> revision.getNumber() == number)
                         .findFirst()
@@ -210,9 +239,26 @@ public final class StackOperations implements ControlMethods {
                                 "specify a revision from "
                                         + retained.get(retained.size() - 1).getNumber() + " to "
                                         + retained.get(0).getNumber()));
+        return restore(target, by, dryRun, tx -> {});
+    }
+
+    /** @param firstChange runs in the same transaction */
+    List<StackChange> restore(Revision target, Requester by, boolean dryRun, Consumer<Transaction> firstChange) {
         // Ignore kept_services, which leaders of an older version stored in the revision.
-        StackSpec stored = target.getStack().toBuilder().clearKeptServices().build();
-        return deploy(new DeployRequest(stack, stored, /* prune= */ true, by, target.getNumber()), dryRun);
+        StackSpec stored = target.getStack().toBuilder()
+                .clearKeptServices()
+                .clearRollbackOnFailure()
+                .build();
+        return deploy(
+                new DeployRequest(
+                        Revisions.stackOf(target),
+                        stored,
+                        /* prune= */ true,
+                        by,
+                        target.getNumber(),
+                        target.getRelease().getCommit()),
+                dryRun,
+                firstChange);
     }
 
     private static List<Revision> revisions(View view, String stack) {
@@ -232,6 +278,7 @@ public final class StackOperations implements ControlMethods {
                     .setNumber(revision.getNumber())
                     .setCreatedAt(revision.getMeta().getCreatedAt())
                     .setBy(revision.getBy())
+                    .setRelease(revision.getRelease())
                     .setRollbackTo(revision.getRollbackTo());
             if (i + 1 < newestFirst.size()) {
                 row.addAllChanges(StackSpecDiff.between(newestFirst.get(i + 1).getStack(), revision.getStack()));

@@ -1,0 +1,54 @@
+package org.skep.releases;
+
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Requires;
+import org.skep.api.command.Role;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.api.swarm.ServiceInfo;
+import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmView;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code service promote}. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("service promote")
+@Requires(Role.OPERATOR)
+@Command(name = "promote", description = "Continue an update beyond its canaries")
+public final class ServicePromote implements ShellCommand {
+    @Parameters(paramLabel = "SERVICE", description = "Service name or ID")
+    private String name;
+
+    @Option(
+            names = {"-d", "--detach"},
+            description = "Exit immediately instead of waiting for the end of the update")
+    private boolean detach;
+
+    private final Swarm swarm;
+
+    @Activate
+    public ServicePromote(@Reference Swarm swarm) {
+        this.swarm = swarm;
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        return new Promotion(swarm, session).run(this::select, detach);
+    }
+
+    private List<ServiceInfo> select(SwarmView view) {
+        return List.of(view.service(name)
+                .orElseThrow(() -> SkepException.user(
+                        ErrorCodes.NOT_FOUND, "service " + name + " not found", "see \"service ls\"")));
+    }
+}

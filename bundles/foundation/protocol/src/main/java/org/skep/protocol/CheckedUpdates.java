@@ -1,0 +1,79 @@
+package org.skep.protocol;
+
+import java.util.List;
+
+/**
+ * Reads and changes the state of updates that have canaries or checks. Both are service labels, so that they also apply
+ * while no plug-in is running. {@value #CANARY_LABEL} is the number of canaries. Every other label with the prefix
+ * {@code skep.update.} names a check, which a plug-in must pass before each step of the update.
+ */
+public final class CheckedUpdates {
+    public static final String CANARY_LABEL = "skep.update.canary";
+    private static final String PREFIX = "skep.update.";
+
+    private CheckedUpdates() {}
+
+    public static boolean isRequested(ServiceSpec spec) {
+        return canaries(spec) > 0 || !checks(spec).isEmpty();
+    }
+
+    /** Returns 0 if the label is missing or invalid. */
+    public static int canaries(ServiceSpec spec) {
+        String count = spec.getAnnotations().getLabelsOrDefault(CANARY_LABEL, "");
+        return count.matches("[0-9]{1,7}") ? Integer.parseInt(count) : 0;
+    }
+
+    /** Returns the names of the checks, such as {@code max-error-rate}. */
+    public static List<String> checks(ServiceSpec spec) {
+        return spec.getAnnotations().getLabelsMap().keySet().stream()
+                .filter(label -> label.startsWith(PREFIX) && !label.equals(CANARY_LABEL))
+                .map(CheckedUpdates::checkName)
+                .sorted()
+                .toList();
+    }
+
+    public static String checkName(String label) {
+        return label.startsWith(PREFIX) ? label.substring(PREFIX.length()) : label;
+    }
+
+    /** Whether an update with canaries or checks is in progress, and is not paused. */
+    public static boolean isInProgress(Service service) {
+        UpdateStatus status = service.getUpdateStatus();
+        return status.hasChecks() && status.getState() == UpdateStatus.UpdateState.UPDATING;
+    }
+
+    /** Whether only canaries may run the current specification. All other tasks then run the previous one. */
+    public static boolean isUnpromoted(Service service) {
+        return service.getUpdateStatus().getChecks().getStage() != UpdateChecks.Stage.ROLLING;
+    }
+
+    /** Whether all canaries are running, and all checks have passed. */
+    public static boolean awaitsPromotion(Service service) {
+        UpdateChecks checks = service.getUpdateStatus().getChecks();
+        return isInProgress(service)
+                && checks.getStage() == UpdateChecks.Stage.CANARIES_RUNNING
+                && !checks.getPromoted()
+                && checks.getCheckpoint().getPendingCount() == 0;
+    }
+
+    /** Returns the service with the given progress, and a status message that describes the progress. */
+    public static Service with(Service service, UpdateChecks checks) {
+        Service.Builder changed = service.toBuilder();
+        changed.getUpdateStatusBuilder().setChecks(checks).setMessage(describe(checks));
+        return changed.build();
+    }
+
+    private static String describe(UpdateChecks checks) {
+        UpdateChecks.Checkpoint checkpoint = checks.getCheckpoint();
+        String pending = checkpoint.getPendingCount() == 0
+                ? ""
+                : ", waiting for " + String.join(" and ", checkpoint.getPendingList());
+        return switch (checks.getStage()) {
+            case CANARIES_STARTING -> "starting canaries" + pending;
+            case CANARIES_RUNNING ->
+                (checkpoint.getSlots() == 1 ? "1 canary is running" : checkpoint.getSlots() + " canaries are running")
+                        + (pending.isEmpty() && !checks.getPromoted() ? ", waiting for promotion" : pending);
+            case ROLLING, UNRECOGNIZED -> "update in progress" + pending;
+        };
+    }
+}

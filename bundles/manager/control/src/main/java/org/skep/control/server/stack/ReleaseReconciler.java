@@ -1,0 +1,167 @@
+package org.skep.control.server.stack;
+
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.protocol.revision.Revision;
+import org.skep.protocol.revision.StackRelease;
+import org.skep.store.Change;
+import org.skep.store.Kind;
+import org.skep.store.Revisions;
+import org.skep.store.Store;
+import org.skep.store.View;
+import org.skep.store.loop.Loop;
+import org.skep.store.loop.Loops;
+import org.skep.store.loop.Reconciler;
+import org.skep.store.loop.StoreLoop;
+import org.skep.store.loop.Timers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Records the results of stack releases, and rolls back failed releases. A new leader continues the work. */
+@Component(service = {})
+@SatisfyingConditionTarget("(osgi.condition.id=skep.leader)")
+public final class ReleaseReconciler implements Reconciler {
+    private static final Logger LOG = LoggerFactory.getLogger(ReleaseReconciler.class);
+    /** Results depend on time too, and a large update changes its tasks far more often than this. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    private final Store store;
+    private final StackOperations stacks;
+    private final Loop loop;
+    /** The releases in progress, by revision ID. */
+    private final Map<String, ReleaseTracker> trackers = new HashMap<>();
+
+    private StoreLoop storeLoop;
+    private Timers timers;
+    private boolean polling;
+
+    @Activate
+    public ReleaseReconciler(@Reference Store store, @Reference StackOperations stacks, @Reference Loops loops) {
+        this.store = store;
+        this.stacks = stacks;
+        this.loop = loops.open("skep-releases");
+    }
+
+    @Activate
+    public void start() {
+        storeLoop = new StoreLoop(loop, store, EnumSet.of(Kind.REVISION), this);
+    }
+
+    @Deactivate
+    public void close() {
+        storeLoop.close();
+        loop.close();
+    }
+
+    @Override
+    public void attach(Timers clock) {
+        timers = clock;
+    }
+
+    @Override
+    public void resync(View view) {
+        trackers.clear();
+        polling = false;
+        Revisions.ofAllStacks(view).forEach(this::track);
+    }
+
+    @Override
+    public void changed(View view, List<Change> changes) {
+        for (Change change : changes) {
+            trackers.remove(change.id());
+            if (!change.deleted()) {
+                track((Revision) change.after());
+            }
+        }
+    }
+
+    private void track(Revision revision) {
+        if (revision.getRelease().getResult() == StackRelease.Result.IN_PROGRESS) {
+            trackers.put(revision.getId(), new ReleaseTracker());
+            schedulePoll();
+        }
+    }
+
+    private void schedulePoll() {
+        if (!polling && !trackers.isEmpty()) {
+            polling = true;
+            timers.after(POLL_INTERVAL, this::poll);
+        }
+    }
+
+    private void poll() throws InterruptedException {
+        polling = false;
+        for (Map.Entry<String, ReleaseTracker> entry : trackers.entrySet()) {
+            View view = store.view();
+            Optional<Revision> revision = view.revisions().get(entry.getKey());
+            Optional<ReleaseTracker.Verdict> verdict =
+                    revision.flatMap(found -> entry.getValue().evaluate(found, view, timers.now()));
+            if (verdict.isPresent()) {
+                finish(revision.get(), verdict.get());
+            }
+        }
+        schedulePoll();
+    }
+
+    private void finish(Revision revision, ReleaseTracker.Verdict verdict) throws InterruptedException {
+        String stack = Revisions.stackOf(revision);
+        List<Revision> history = Revisions.of(store.view(), Revisions.ofStack(stack));
+        Optional<Revision> target = ReleaseWriter.previous(history);
+        String reason = verdict.reason();
+        if (verdict.result() == StackRelease.Result.FAILED
+                && revision.getStack().getRollbackOnFailure()
+                && target.isPresent()) {
+            try {
+                stacks.restore(
+                        target.get(),
+                        Revisions.SWARM,
+                        /* dryRun= */ false,
+                        tx -> {
+                            ReleaseWriter releases = new ReleaseWriter(stack, tx, timers.now());
+                            releases.requireInProgress(revision);
+                            releases.end(revision, StackRelease.Result.ROLLED_BACK, verdict.reason());
+                        });
+                LOG.warn(
+                        "Rolled back stack {} to revision {}: {}",
+                        stack,
+                        target.get().getNumber(),
+                        reason);
+                return;
+            } catch (SkepException e) {
+                if (Set.of(ErrorCodes.NO_LEADER, ErrorCodes.OUTCOME_UNKNOWN, ErrorCodes.INTERRUPTED)
+                        .contains(e.code())) {
+                    throw e;
+                }
+                reason += "; the rollback failed: " + e.getMessage();
+            }
+        }
+        record(revision, verdict.result(), reason);
+    }
+
+    /** Does nothing if a deploy has ended the release meanwhile. */
+    private void record(Revision revision, StackRelease.Result result, String reason) throws InterruptedException {
+        store.update(tx -> {
+            tx.revisions().get(revision.getId()).filter(revision::equals).ifPresent(same -> new ReleaseWriter(
+                            Revisions.stackOf(same), tx, timers.now())
+                    .end(same, result, reason));
+            return null;
+        });
+    }
+
+    @Override
+    public String toString() {
+        return "releases of stacks";
+    }
+}

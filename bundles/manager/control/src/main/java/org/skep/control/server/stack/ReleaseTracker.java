@@ -1,0 +1,72 @@
+package org.skep.control.server.stack;
+
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.skep.control.status.DeploymentStatus;
+import org.skep.control.status.DeploymentTracker;
+import org.skep.control.status.Goal;
+import org.skep.control.status.ServiceState;
+import org.skep.protocol.Service;
+import org.skep.protocol.revision.Revision;
+import org.skep.protocol.revision.StackRelease;
+import org.skep.store.View;
+
+/** Decides the result of one release, by the rules of the commands that wait for a stack. Not thread-safe. */
+final class ReleaseTracker {
+    private final DeploymentTracker tracker = new DeploymentTracker(DeploymentTracker.Options.DEFAULT);
+    private final Set<String> observed = new HashSet<>();
+
+    /** @param reason why the release failed */
+    record Verdict(StackRelease.Result result, String reason) {}
+
+    /** Returns empty while the release is in progress. */
+    Optional<Verdict> evaluate(Revision revision, View view, Instant now) {
+        List<ServiceState> services = revision.getStack().getServicesList().stream()
+                .flatMap(spec -> view.services().named(spec.getAnnotations().getName()).stream())
+                .map(service -> stateOf(service, view, now))
+                .toList();
+        Set<String> changed = Set.copyOf(revision.getRelease().getChangedServicesList());
+        for (ServiceState service : services) {
+            // These failures are final, so the release does not wait for the other services.
+            if (changed.contains(service.name()) && (service.paused() || service.rolledBack())) {
+                String message = service.paused() ? service.reason() : service.rollbackReason();
+                return failed(service.name() + ": " + message);
+            }
+        }
+        observed.stream().filter(name -> view.services().named(name).isEmpty()).forEach(tracker::forget);
+        services.forEach(service -> observed.add(service.name()));
+        observed.addAll(tracker.missingDependencies());
+        Set<String> members = services.stream().map(ServiceState::name).collect(Collectors.toSet());
+        for (ServiceState service : services) {
+            tracker.observe(changed.contains(service.name()) ? Goal.CHANGED : Goal.RUNNING, service, now);
+        }
+        observed.stream()
+                .filter(name -> !members.contains(name))
+                .flatMap(name -> view.services().named(name).stream())
+                .forEach(dependency -> tracker.observe(Goal.DEPENDENCY, stateOf(dependency, view, now), now));
+        DeploymentStatus status = tracker.status(now);
+        if (status.result() == DeploymentStatus.Result.FAILED) {
+            return failed(status.causes().stream()
+                    .map(cause -> cause.name() + ": " + cause.reason())
+                    .collect(Collectors.joining("; ")));
+        }
+        // A task can fail an update until the update has ended.
+        boolean updating =
+                services.stream().anyMatch(service -> changed.contains(service.name()) && service.updating());
+        return status.succeeded() && !updating
+                ? Optional.of(new Verdict(StackRelease.Result.SUCCEEDED, ""))
+                : Optional.empty();
+    }
+
+    private static ServiceState stateOf(Service service, View view, Instant now) {
+        return ServiceState.of(service, view.tasks().allOfService(service.getId()), view.nodes()::get, now);
+    }
+
+    private static Optional<Verdict> failed(String reason) {
+        return Optional.of(new Verdict(StackRelease.Result.FAILED, reason));
+    }
+}

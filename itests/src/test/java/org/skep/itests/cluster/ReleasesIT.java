@@ -1,0 +1,120 @@
+package org.skep.itests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.itests.cluster.support.SwarmFixture.eventually;
+import static org.skep.itests.cluster.support.SwarmFixture.table;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.ProcessRunner.Result;
+import org.skep.itests.cluster.support.FaultySite;
+import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.BackgroundProcess;
+import org.skep.itests.hosts.VirtualHost;
+import org.skep.itests.hosts.VirtualHosts;
+
+/** Releases a stack with canaries on three managers, under load. */
+class ReleasesIT {
+    @RegisterExtension
+    static final VirtualHosts hosts = VirtualHosts.of(3).withEngines();
+
+    private static final String CANARY = "canary: 1, canary-weight: 20, max-error-rate: 5";
+    private static final String ADDED_SERVICE = "  added: {image: busybox, command: sleep 1d, stop_grace_period: 1s}\n";
+
+    private SwarmFixture swarm;
+    private VirtualHost client;
+
+    @Test
+    void promotesGoodReleasesAndRollsBackBadReleases() {
+        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
+        swarm = SwarmFixture.of(hosts.all(), List.of());
+        client = swarm.followers().get(0);
+        deploy("", FaultySite.stack(1, 0, CANARY)).expectSuccess();
+        awaitVersions("v1");
+        underLoad(this::rollsBackBadRelease);
+        underLoad(this::promotesOnRequest);
+        rollsBackAfterLossOfLeader();
+    }
+
+    private void underLoad(Runnable steps) {
+        BackgroundProcess load = FaultySite.startLoad(hosts, List.of(client), 80, 40);
+        try {
+            steps.run();
+        } finally {
+            load.finish();
+        }
+    }
+
+    private void rollsBackBadRelease() {
+        Set<String> tasks = swarm.awaitRunning("shop_web", 3);
+        String error = deploy("", FaultySite.stack(2, 100, CANARY) + ADDED_SERVICE)
+                .expect(1)
+                .err();
+        assertThat(error)
+                .containsPattern(
+                        "stack shop was rolled back: shop_web: update paused because the new tasks failed 100.0% of"
+                                + " \\d+ requests, and the old tasks 0.0% of \\d+; most errors at /cgi-bin/cart");
+        assertThat(swarm.awaitRunning("shop_web", 3)).isEqualTo(tasks);
+        assertThat(table(client, "service ls", "Name")).containsExactly(List.of("shop_web"));
+        assertThat(results()).containsExactly("Succeeded", "Rolled back", "Succeeded");
+        eventually("an alert names the cause", () -> client.skep("alert ls --no-trunc")
+                .out()
+                .contains("Release 2 of stack shop (by local) was rolled back: shop_web"));
+    }
+
+    private void promotesOnRequest() {
+        Result deployed = deploy("", FaultySite.stack(3, 0, CANARY));
+        assertThat(deployed.expectSuccess()).contains("stack promote shop");
+        assertThat(deployed.err()).contains("1 canary is running, waiting for promotion");
+        awaitVersions("v1", "v3");
+        assertThat(results()).startsWith("In progress");
+        assertThat(client.skep("stack promote shop").expectSuccess()).contains("Promoting service shop_web");
+        awaitVersions("v3");
+        eventually("the release has a result", () -> results().get(0).equals("Succeeded"));
+        assertThat(client.skep("service promote shop_web").expect(1).err()).contains("the service has no canaries");
+    }
+
+    /** No client waits, and the canary gets no requests until the leader has failed. */
+    private void rollsBackAfterLossOfLeader() {
+        deploy("--detach", FaultySite.stack(4, 100, "canary: 1, canary-weight: 0, max-error-rate: 5, auto-promote: 1h"))
+                .expectSuccess();
+        swarm.awaitRunning("shop_web", 4);
+        VirtualHost leader = swarm.leader();
+        client = hosts.all().stream().filter(host -> host != leader).findFirst().orElseThrow();
+        leader.powerOff();
+        swarm.awaitRunning("shop_web", 4, leader);
+        awaitVersions("v3");
+        client.skep("service update --detach --update-canary-weight 20 shop_web")
+                .expectSuccess();
+        underLoad(() -> eventually(
+                "the stack is rolled back", () -> results().subList(0, 2).equals(List.of("Succeeded", "Rolled back"))));
+        swarm.awaitRunning("shop_web", 3, leader);
+        awaitVersions("v3");
+    }
+
+    private Result deploy(String options, String file) {
+        return client.skepd()
+                .shell()
+                .run("stack deploy --resolve-image never " + options + " shop -", file, Duration.ofMinutes(3));
+    }
+
+    private List<String> results() {
+        return table(client, "stack history shop", "Result").stream()
+                .map(row -> row.get(0).split(":")[0])
+                .toList();
+    }
+
+    private void awaitVersions(String... versions) {
+        String url = "http://" + client.address() + FaultySite.PATH + "?[1-30]";
+        eventually("the site runs " + List.of(versions), () -> {
+            String out = hosts.runExternally(
+                            new byte[0], "curl", "-s", "--noproxy", "*", "-m", "10", "-HHost: " + FaultySite.NAME, url)
+                    .out();
+            assertThat(out.lines()).hasSize(30).containsOnly(versions);
+            return true;
+        });
+    }
+}

@@ -1,0 +1,2 @@
+/** Splits the requests between the revisions of an update, and compares their errors. */
+package org.skep.ingress.release;

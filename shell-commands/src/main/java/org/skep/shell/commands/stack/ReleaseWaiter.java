@@ -1,0 +1,102 @@
+package org.skep.shell.commands.stack;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.command.Session;
+import org.skep.control.Control;
+import org.skep.control.Stacks;
+import org.skep.protocol.CheckedUpdates;
+import org.skep.protocol.control.StackRevision;
+import org.skep.protocol.revision.StackRelease;
+import org.skep.protocol.stack.StackChange;
+import org.skep.shell.commands.progress.StackConvergence;
+import org.skep.shell.commands.progress.WaitLoop;
+
+/**
+ * Waits for the release that a deploy has begun. The state of the services does not show whether the release succeeded
+ * if the stack may be rolled back meanwhile, so the leader's result decides then.
+ */
+record ReleaseWaiter(Control control, InstantSource clock, Session session, String stack) {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    /** @throws SkepException {@code ROLLED_BACK} or {@code NOT_CONVERGED} */
+    void await(List<StackChange> changes, boolean rollbackOnFailure, boolean quiet) throws InterruptedException {
+        StackConvergence convergence = new StackConvergence(control, clock, session);
+        boolean checked = changes.stream().anyMatch(change -> CheckedUpdates.isRequested(change.getAfter()));
+        if (!rollbackOnFailure && !checked) {
+            convergence.await(stack, StackConvergence.goals(changes), quiet);
+            return;
+        }
+        // The rollback may have begun already.
+        long number = control.stacks().history(stack).stream()
+                .filter(revision -> revision.getRollbackTo() == 0 || !StackChanges.hasChanges(changes))
+                .mapToLong(StackRevision::getNumber)
+                .findFirst()
+                .orElse(0);
+        Optional<SkepException> failure = Optional.empty();
+        try {
+            convergence.await(stack, StackConvergence.goals(changes), quiet);
+        } catch (SkepException e) {
+            // A rollback removes the services that the release has added.
+            if (!e.code().equals("NOT_CONVERGED") && !e.code().equals(ErrorCodes.NOT_FOUND)) {
+                throw e;
+            }
+            failure = Optional.of(e);
+        }
+        boolean mayAwaitPromotion = failure.isEmpty();
+        StackRelease release = awaitResult(number, () -> mayAwaitPromotion && hasCanariesToPromote());
+        switch (release.getResult()) {
+            case ROLLED_BACK -> throw rolledBack(number, release);
+            case FAILED -> throw failure.orElseGet(() -> notConverged(release.getReason()));
+            case ABORTED, SUPERSEDED -> throw notConverged("another deploy or a rollback replaced revision " + number);
+            default -> {
+                if (failure.isPresent()) {
+                    throw failure.get();
+                }
+            }
+        }
+    }
+
+    private boolean hasCanariesToPromote() {
+        return control.services().list().stream()
+                .filter(service -> stack.equals(
+                        service.getSpec().getAnnotations().getLabelsMap().get(Stacks.LABEL)))
+                .anyMatch(CheckedUpdates::awaitsPromotion);
+    }
+
+    private StackRelease awaitResult(long number, BooleanSupplier givesUp) throws InterruptedException {
+        return WaitLoop.every(POLL_INTERVAL, () -> control.stacks().history(stack).stream()
+                        .filter(revision -> revision.getNumber() == number)
+                        .map(StackRevision::getRelease)
+                        .findFirst()
+                        .orElse(StackRelease.getDefaultInstance()))
+                .detachedMessage(
+                        "Operation continuing in background.\nUse `stack history " + stack + "` to check progress.")
+                .until(release -> release.getResult() != StackRelease.Result.IN_PROGRESS || givesUp.getAsBoolean());
+    }
+
+    /** Waits for the rollback, which is the next revision. */
+    private SkepException rolledBack(long number, StackRelease failed) throws InterruptedException {
+        session.err().println("Rolling back stack " + stack);
+        StackRelease rollback = awaitResult(number + 1, () -> false);
+        String result = rollback.getResult() == StackRelease.Result.FAILED
+                ? "; the previous revision fails too: " + rollback.getReason()
+                : "";
+        return SkepException.state(
+                "ROLLED_BACK",
+                "stack " + stack + " was rolled back: " + failed.getReason() + result,
+                "see \"stack history " + stack + "\"");
+    }
+
+    private SkepException notConverged(String reason) {
+        return SkepException.state(
+                "NOT_CONVERGED",
+                "stack " + stack + " did not converge: " + reason,
+                "see \"stack history " + stack + "\"");
+    }
+}
