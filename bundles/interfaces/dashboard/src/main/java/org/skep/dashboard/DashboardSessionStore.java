@@ -109,8 +109,9 @@ public final class DashboardSessionStore {
     }
 
     void signOut(String sessionId) {
-        sessions.remove(sessionId);
-        shared.ifPresent(swarm -> swarm.signOut(sessionId));
+        if (sessions.remove(sessionId) == null) {
+            shared.ifPresent(swarm -> swarm.signOut(sessionId));
+        }
     }
 
     private Optional<Credential> ifUnexpired(Credential credential) {

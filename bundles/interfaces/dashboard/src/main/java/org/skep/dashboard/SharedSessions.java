@@ -125,11 +125,26 @@ public final class SharedSessions {
 
     /** @throws SkepException if the session stays valid */
     void signOut(String sessionId) {
-        if (find(SESSIONS, sessionId).isPresent()) {
+        if (isStored(sessionId)) {
             write(tx -> {
                 tx.delete(SESSIONS, digest(sessionId));
                 return true;
             });
+        }
+    }
+
+    /** Asks the leader, because this manager's copy of the state may lack a new session. */
+    private boolean isStored(String sessionId) {
+        try {
+            return swarm.view().get(SESSIONS, digest(sessionId)).isPresent();
+        } catch (SkepException e) {
+            if (e.code().equals(ErrorCodes.NOT_A_MANAGER)) {
+                return false;
+            }
+            throw e;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw SkepException.state(ErrorCodes.INTERRUPTED, "interrupted while signing out", "try again");
         }
     }
 
