@@ -118,9 +118,13 @@ public final class Revisions {
      * again.
      */
     public static Revision restored(Revision revision) {
-        return revision.toBuilder()
-                .setOriginallyCreatedAt(withOriginalDate(revision).getMeta().getCreatedAt())
-                .build();
+        Revision.Builder restored = revision.toBuilder()
+                .setOriginallyCreatedAt(withOriginalDate(revision).getMeta().getCreatedAt());
+        if (revision.getStack().getRollbackOnFailure()) {
+            // Services that wait for their nodes or data after a restore must not cause a rollback.
+            restored.getStackBuilder().clearRollbackOnFailure();
+        }
+        return restored.build();
     }
 
     private static Revision withOriginalDate(Revision revision) {

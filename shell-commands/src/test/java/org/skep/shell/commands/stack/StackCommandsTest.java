@@ -316,4 +316,29 @@ class StackCommandsTest {
                 .isNotInstanceOf(SkepException.class)
                 .hasMessageContaining("'x' is not a revision");
     }
+
+    /** The services run after the rollback, which must not count as the success of the deploy. */
+    @Test
+    void deployFailsIfLeaderHasRolledStackBack() throws IOException {
+        given("compose.yaml", "{x-skep: {rollback-on-failure: true}, services: {web: {image: nginx}}}");
+        control.stacks.changes.add(change(Action.UPDATE, "config", "shop_conf"));
+        control.stacks.revisions.add(StackRevision.newBuilder()
+                .setNumber(3)
+                .setRollbackTo(1)
+                .setRelease(StackRelease.newBuilder().setResult(StackRelease.Result.SUCCEEDED))
+                .build());
+        control.stacks.revisions.add(StackRevision.newBuilder()
+                .setNumber(2)
+                .setRelease(StackRelease.newBuilder()
+                        .setResult(StackRelease.Result.ROLLED_BACK)
+                        .setReason("web: errors"))
+                .build());
+
+        assertThatThrownBy(() -> printed(deploy(), "--resolve-image", "never", "shop"))
+                .hasMessage("stack shop was rolled back: web: errors");
+        assertThat(control.stacks.deployed.getRollbackOnFailure()).isTrue();
+
+        printed(deploy(), "-d", "--rollback-on-failure=false", "--resolve-image", "never", "shop");
+        assertThat(control.stacks.deployed.getRollbackOnFailure()).isFalse();
+    }
 }

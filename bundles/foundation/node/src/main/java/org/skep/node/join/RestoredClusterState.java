@@ -7,6 +7,7 @@ import java.util.List;
 import org.skep.node.lifecycle.ForcedClusterState;
 import org.skep.node.state.NodeRecord;
 import org.skep.protocol.Certificate;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.JobRun;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
@@ -116,8 +117,12 @@ public record RestoredClusterState(NodeRecord self, String hostname, Backup back
         return ForcedClusterState.isManager(node) ? ForcedClusterState.toDownWorker(node, DEMOTION_MESSAGE) : node;
     }
 
-    private static Service resetSpecVersion(Service service) {
+    static Service resetSpecVersion(Service service) {
         Service.Builder changed = service.toBuilder().clearPreviousSpecVersion();
+        if (CheckedUpdates.isUnpromoted(service)) {
+            // New tasks of the previous specification must not count as canaries.
+            changed.setPreviousSpecVersion(OUTDATED_SPEC_VERSION);
+        }
         return service.hasSpecVersion()
                 ? changed.setSpecVersion(CURRENT_SPEC_VERSION).build()
                 : changed.build();

@@ -6,6 +6,8 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.skep.protocol.JobRun;
 import org.skep.protocol.Service;
+import org.skep.protocol.UpdateChecks;
+import org.skep.protocol.Version;
 
 class RestoredClusterStateTest {
 
@@ -21,5 +23,17 @@ class RestoredClusterStateTest {
         assertThat(restored.getJobStatus().getRunsList())
                 .extracting(JobRun::getState)
                 .containsExactly(JobRun.State.STOPPED, JobRun.State.SUCCEEDED);
+    }
+
+    @Test
+    void keepsRevisionsOfCanaryApart() {
+        Service.Builder service = Service.newBuilder()
+                .setSpecVersion(Version.newBuilder().setIndex(9))
+                .setPreviousSpecVersion(Version.newBuilder().setIndex(5));
+        service.getUpdateStatusBuilder().getChecksBuilder().setStage(UpdateChecks.Stage.CANARIES_RUNNING);
+
+        Service restored = RestoredClusterState.resetSpecVersion(service.build());
+
+        assertThat(restored.getPreviousSpecVersion()).isNotEqualTo(restored.getSpecVersion());
     }
 }
