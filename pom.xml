@@ -51,6 +51,7 @@
     <module>bundles/features/images</module>
     <module>bundles/features/jobs</module>
     <module>bundles/features/releases</module>
+    <module>bundles/features/git</module>
     <module>bundles/features/history</module>
     <module>bundles/features/alerts</module>
     <module>shell-commands</module>
@@ -108,6 +109,7 @@
     <dnsjava.version>3.7.1</dnsjava.version>
     <jackson.version>2.23.1</jackson.version>
     <acme4j.version>4.0.0</acme4j.version>
+    <jgit.version>7.8.1.202611041320-r</jgit.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <commons-compress.version>1.28.0</commons-compress.version>
@@ -195,6 +197,11 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.git</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -601,6 +608,17 @@
         <groupId>com.github.docker-java</groupId>
         <artifactId>docker-java-transport-zerodep</artifactId>
         <version>${docker-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.jgit</groupId>
+        <artifactId>org.eclipse.jgit</artifactId>
+        <version>${jgit.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.shredzone.acme4j</groupId>

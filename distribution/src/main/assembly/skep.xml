@@ -160,6 +160,7 @@
         <include>org.skep:org.skep.shell.commands</include>
         <include>org.skep:org.skep.jobs</include>
         <include>org.skep:org.skep.releases</include>
+        <include>org.skep:org.skep.git</include>
         <include>org.skep:org.skep.history</include>
         <include>org.skep:org.skep.alerts</include>
         <include>org.skep:org.skep.ingress</include>

@@ -2,6 +2,7 @@ package org.skep.client;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 import java.util.jar.Manifest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.skep.api.stack.StackSource;
 import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.shell.builtin.Builtins;
@@ -27,8 +29,6 @@ final class HelpTexts {
     private static final Pattern COMMAND_NAME_PROPERTY =
             Pattern.compile("name=\"skep.command.name\"[^>]*?(?:value=\"|>)([^\"<\\n]+)");
     private static final Pattern IMPLEMENTATION_CLASS = Pattern.compile("<implementation class=\"([^\"]+)\"");
-    private static final String PROVIDES_SERVICE_EXTENSION =
-            "<provide interface=\"" + ServiceExtension.class.getName() + "\"";
 
     /** A name instead of a class, because the control bundle is only on the runtime class path. */
     private static final String SERVICE_OPTIONS_TYPE = "org.skep.control.plugin.ServiceOptions";
@@ -52,28 +52,43 @@ final class HelpTexts {
             }
         }
         List<String> descriptors = componentDescriptors();
-        List<ServiceOption> options = serviceOptions(descriptors);
+        List<ServiceOption> options = providers(ServiceExtension.class, descriptors).stream()
+                .flatMap(extension -> extension.options().stream())
+                .toList();
+        List<StackSource> sources = providers(StackSource.class, descriptors);
         for (String descriptor : descriptors) {
             Matcher name = COMMAND_NAME_PROPERTY.matcher(descriptor);
             Matcher type = IMPLEMENTATION_CLASS.matcher(descriptor);
             if (name.find() && type.find()) {
                 Object command = instance(type.group(1), options);
+                setStackSources(command, sources);
                 usages.put(name.group(1), new CommandModel(name.group(1), command, any -> List.of()).usage(width));
             }
         }
         return usages;
     }
 
-    /** Returns the service options of the distribution's plug-ins, which add flags to commands. */
-    private static List<ServiceOption> serviceOptions(List<String> descriptors) throws ReflectiveOperationException {
-        List<ServiceOption> options = new ArrayList<>();
+    /** Returns the services of the distribution's plug-ins that add flags to commands. */
+    private static <S> List<S> providers(Class<S> service, List<String> descriptors)
+            throws ReflectiveOperationException {
+        List<S> providers = new ArrayList<>();
         for (String descriptor : descriptors) {
             Matcher type = IMPLEMENTATION_CLASS.matcher(descriptor);
-            if (descriptor.contains(PROVIDES_SERVICE_EXTENSION) && type.find()) {
-                options.addAll(((ServiceExtension) instance(type.group(1), List.of())).options());
+            if (descriptor.contains("<provide interface=\"" + service.getName() + "\"") && type.find()) {
+                providers.add(service.cast(instance(type.group(1), List.of())));
             }
         }
-        return options;
+        return providers;
+    }
+
+    /** Sets the fields that Declarative Services sets in the daemon. */
+    private static void setStackSources(Object command, List<StackSource> sources) throws IllegalAccessException {
+        for (Field field : command.getClass().getDeclaredFields()) {
+            if (field.getGenericType().getTypeName().equals("java.util.List<" + StackSource.class.getName() + ">")) {
+                field.setAccessible(true);
+                field.set(command, sources);
+            }
+        }
     }
 
     private static List<String> componentDescriptors() throws IOException {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.skep.api.swarm.Controller;
+import org.skep.api.swarm.Operations;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.Topic;
 
@@ -34,10 +35,10 @@ final class ObservedController implements Controller {
     }
 
     @Override
-    public void start() {
+    public void start(Operations operations) {
         immediateCalls = 0;
         observe(() -> {
-            controller.start();
+            controller.start(operations);
             return null;
         });
     }

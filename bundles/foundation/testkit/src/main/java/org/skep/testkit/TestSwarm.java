@@ -23,14 +23,19 @@ import org.skep.api.swarm.Settings;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.swarm.SwarmView;
+import org.skep.control.Stacks;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
+import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.network.RoutingMeshValidator;
 import org.skep.control.server.secret.ContentOperations;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.ServiceWriter;
+import org.skep.control.server.stack.ReleaseReconciler;
+import org.skep.control.server.stack.StackOperations;
 import org.skep.control.server.volume.VolumeMountValidator;
+import org.skep.control.server.volume.VolumeOperations;
 import org.skep.orchestrator.Orchestrator;
 import org.skep.plugin.host.ControllerRunner;
 import org.skep.plugin.host.CronSchedules;
@@ -60,6 +65,7 @@ import org.skep.protocol.extension.PluginTransaction;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
+import org.skep.protocol.stack.StackSpec;
 import org.skep.scheduler.Scheduler;
 import org.skep.store.Change;
 import org.skep.store.Changes;
@@ -91,6 +97,7 @@ public final class TestSwarm implements AutoCloseable {
     private final ManagerStore manager = new ManagerStore();
     private final TestNodes nodes = new TestNodes(store, loops.clock());
     private final ServiceOperations services;
+    private final StackOperations stacks;
     private final PluginCommitter committer;
     private final SwarmContext context;
     private final PluginSwarm swarm;
@@ -128,6 +135,12 @@ public final class TestSwarm implements AutoCloseable {
         PlacementStrategyRegistry strategies = new PlacementStrategyRegistry();
         ManagerDriverRegistry drivers = new ManagerDriverRegistry();
         services = ServiceOperations.withClock(manager, strategies, drivers, loops.clock());
+        stacks = new StackOperations(
+                manager,
+                new NetworkOperations(manager, drivers),
+                new VolumeOperations(manager, drivers),
+                strategies,
+                drivers);
         committer = new PluginCommitter(
                 manager,
                 new ServiceWriter(
@@ -191,7 +204,8 @@ public final class TestSwarm implements AutoCloseable {
                 context,
                 this::commit,
                 loops.open("controller"),
-                loops.open("watchdog"));
+                loops.open("watchdog"),
+                loops);
         runners.put(controller, runner);
         if (hasLeader()) {
             runner.start(store);
@@ -277,7 +291,9 @@ public final class TestSwarm implements AutoCloseable {
         orchestrator.start();
         allocator.start();
         scheduler.start();
-        leaderShutdown.addAll(List.of(orchestrator::close, allocator::close, scheduler::close));
+        ReleaseReconciler releases = new ReleaseReconciler(store, stacks, loops);
+        releases.start();
+        leaderShutdown.addAll(List.of(orchestrator::close, allocator::close, scheduler::close, releases::close));
         runners.values().forEach(runner -> runner.start(store));
         settle();
     }
@@ -337,6 +353,30 @@ public final class TestSwarm implements AutoCloseable {
                 .setFinishedAt(Times.timestamp(now()));
         store.write(tx ->
                 Revisions.record(tx, stack, Revision.newBuilder().setBy(USER).setRelease(release)));
+        settle();
+    }
+
+    /**
+     * Deploys a stack with {@code --prune} and {@code --rollback-on-failure}.
+     *
+     * @param commit the Git commit for the history
+     */
+    public void deployStack(String name, String commit, TestService... members) {
+        StackSpec.Builder spec = StackSpec.newBuilder().setRollbackOnFailure(true);
+        for (TestService member : members) {
+            spec.addServices(member.label(Stacks.LABEL, name).spec());
+        }
+        stacks.deploy(new StackOperations.DeployRequest(name, spec.build(), true, USER, 0, commit), false);
+        settle();
+    }
+
+    public void rollBackStack(String name) {
+        stacks.rollback(name, 0, USER, false);
+        settle();
+    }
+
+    public void removeStack(String name) {
+        stacks.remove(name);
         settle();
     }
 

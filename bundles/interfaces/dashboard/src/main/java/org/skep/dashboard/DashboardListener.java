@@ -3,6 +3,7 @@ package org.skep.dashboard;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
@@ -16,6 +17,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.file.IoReasons;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.webhook.WebhookHandler;
 import org.skep.http.Caller;
 import org.skep.http.Exchange;
 import org.skep.http.HttpServer;
@@ -25,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The dashboard's TCP listener, on a dedicated loopback port. The port opens when a user first runs {@code skep ui}.
+ * The dashboard's TCP listener, on a dedicated loopback port. The port opens when a user first runs {@code skep ui},
+ * or when a plug-in registers a webhook.
  */
 @Component(service = DashboardListener.class)
 public final class DashboardListener {
@@ -37,6 +40,9 @@ public final class DashboardListener {
     private volatile Optional<DashboardHandler> handler = Optional.empty();
     private Optional<SocketListener> listener = Optional.empty();
     private InetSocketAddress boundAddress;
+
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private volatile List<WebhookHandler> webhooks = List.of();
 
     @Activate
     public DashboardListener(@Reference NodeConfig config, @Reference HttpServer server) {
@@ -103,7 +109,9 @@ public final class DashboardListener {
 
     private void handle(Exchange exchange) throws IOException {
         Optional<DashboardHandler> current = handler;
-        if (current.isPresent()) {
+        if (exchange.path().startsWith(WebhookRouter.PREFIX)) {
+            WebhookRouter.handle(exchange, webhooks);
+        } else if (current.isPresent()) {
             current.get().handle(exchange);
         } else {
             exchange.answer(503, Map.of("Retry-After", "1"), new byte[0]);

@@ -32,6 +32,10 @@ public final class LogFlags {
     @Option(names = "--details", description = "Show extra details provided to logs")
     private boolean details;
 
+    boolean follow() {
+        return queryOptions.follow();
+    }
+
     /** Prints log lines as they arrive, until the stream ends. */
     void print(String source, Control control, Session session, Instant now) throws InterruptedException {
         LogPrefix prefix = new LogPrefix(control, !noTaskIds, noTrunc, !noResolve);

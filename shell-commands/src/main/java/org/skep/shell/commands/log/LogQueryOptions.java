@@ -50,6 +50,10 @@ public final class LogQueryOptions {
                 grep);
     }
 
+    boolean follow() {
+        return follow;
+    }
+
     /** Parses the value of {@code --tail}. */
     static final class TailConverter implements ITypeConverter<Long> {
         @Override

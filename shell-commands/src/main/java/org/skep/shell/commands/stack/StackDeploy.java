@@ -9,6 +9,7 @@ import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.ErrorCodes;
@@ -17,6 +18,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.stack.StackSource;
 import org.skep.compose.ArchivedFiles;
 import org.skep.compose.ExtractedProject;
 import org.skep.compose.Project;
@@ -34,17 +36,20 @@ import org.skep.shell.commands.feature.ImageBuilder;
 import org.skep.shell.commands.service.Requesters;
 import org.skep.shell.commands.service.WaitOptions;
 import org.skep.shell.feature.Features;
+import org.skep.shell.model.DynamicFlags;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code stack deploy}: creates or updates a stack atomically from its Compose files. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"stack deploy", "stack up"})
 @Needs(Permission.MANAGE_SERVICES)
 @Command(name = "deploy", description = "Deploy a new stack or update an existing stack")
-public final class StackDeploy implements ShellCommand {
+public final class StackDeploy implements ShellCommand, DynamicFlags {
 
     /** A file system in memory, so that the secrets in a project archive are not written to disk. */
     private static final Path BUILD_DIRECTORY = Path.of("/dev/shm");
@@ -95,6 +100,14 @@ public final class StackDeploy implements ShellCommand {
     @Option(names = "--dry-run", description = "Show the changes without applying them")
     private boolean dryRun;
 
+    @Option(names = ShellStackDeployer.BUILD_IF_NEEDED, hidden = true)
+    private boolean buildIfNeeded;
+
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private volatile List<StackSource> sources = List.of();
+
+    private SourceFlags sourceFlags;
+
     private final Control control;
     private final ServiceOptions serviceOptions;
     private final Features features;
@@ -123,24 +136,43 @@ public final class StackDeploy implements ShellCommand {
         this.clock = clock;
     }
 
+    @Spec
+    void command(CommandSpec spec) {
+        sourceFlags = new SourceFlags(spec, sources);
+    }
+
+    @Override
+    public boolean hasCurrentFlags() {
+        return sourceFlags.matches(sources);
+    }
+
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        if (build && dryRun) {
+        Optional<Outcome> delegated = sourceFlags.deploy(stack, directory, waitOptions, session);
+        return delegated.isPresent() ? delegated.get() : deployFiles(session);
+    }
+
+    private void checkBuild() throws InterruptedException {
+        control.hostAccess().buildImage(stack);
+        features.require(ImageBuilder.class, BUILD_OPERATION);
+    }
+
+    private Outcome deployFiles(Session session) throws InterruptedException {
+        if ((build || buildIfNeeded) && dryRun) {
             throw SkepException.user(
                     "INVALID_ARGUMENT", "--build cannot be combined with --dry-run", "a build stores images");
         }
-        if (!build && (noCache || pull)) {
+        if (!build && !buildIfNeeded && (noCache || pull)) {
             throw SkepException.user("INVALID_ARGUMENT", "--no-cache and --pull require --build", "add --build");
         }
         if (build) {
             // Check before the archive is extracted, which can use much memory.
-            control.hostAccess().buildImage(stack);
-            features.require(ImageBuilder.class, BUILD_OPERATION);
+            checkBuild();
         }
         List<StackChange> changes;
         boolean rollsBack;
         try (ExtractedProject archive = new ExtractedProject(BUILD_DIRECTORY)) {
-            ArchiveReader archiveReader = build ? archive::extract : ArchivedFiles::read;
+            ArchiveReader archiveReader = build || buildIfNeeded ? archive::extract : ArchivedFiles::read;
             Project loadedProject = fileOptions.read(session, stack, directory, serviceOptions.all(), archiveReader);
             Optional<Outcome> failure = ProjectProblems.report(loadedProject.problems(), session)
                     .or(() -> ExternalResourceCheck.check(loadedProject, control));
@@ -148,12 +180,18 @@ public final class StackDeploy implements ShellCommand {
                 return failure.get();
             }
             rollsBack = rollbackOnFailure != null ? rollbackOnFailure : loadedProject.rollbackOnFailure();
+            if (buildIfNeeded
+                    && !StackImages.buildable(loadedProject.services()).isEmpty()) {
+                checkBuild();
+                build = true;
+            }
             try (SwarmBuilds.Reservation ignored = reserveImages(loadedProject)) {
                 changes = deploy(
                         build
                                 ? buildImages(loadedProject, archive, session)
                                 : StackImages.keepBuiltImages(loadedProject, control),
                         rollsBack,
+                        archive.commit().orElse(""),
                         session);
             }
         }
@@ -165,7 +203,8 @@ public final class StackDeploy implements ShellCommand {
                         .await(changes, rollsBack, quiet));
     }
 
-    private List<StackChange> deploy(Project loaded, boolean rollsBack, Session session) throws InterruptedException {
+    private List<StackChange> deploy(Project loaded, boolean rollsBack, String commit, Session session)
+            throws InterruptedException {
         ProjectProblems.warnAboutBuilds(loaded, session);
         Project project = DefaultNetwork.omitIfUnsupported(loaded, control, session);
         List<ServiceSpec> services = imageOptions.resolveImages(StackSpecs.services(project), control, session);
@@ -175,7 +214,7 @@ public final class StackDeploy implements ShellCommand {
         // rehearse() is a dry run of the deploy.
         return dryRun
                 ? control.stacks().rehearse(stack, spec, prune)
-                : control.stacks().deploy(stack, spec, prune, Requesters.of(session));
+                : control.stacks().deploy(stack, spec, prune, Requesters.of(session), commit);
     }
 
     private SwarmBuilds.Reservation reserveImages(Project project) throws InterruptedException {

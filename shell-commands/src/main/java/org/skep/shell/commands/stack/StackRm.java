@@ -7,11 +7,15 @@ import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.stack.StackSource;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
@@ -43,6 +47,9 @@ public final class StackRm implements ShellCommand {
             description = "Exit immediately instead of waiting for the tasks to stop")
     private boolean detach;
 
+    @Reference(policy = ReferencePolicy.DYNAMIC)
+    private volatile List<StackSource> sources = List.of();
+
     private final Control control;
     private final InstantSource clock;
 
@@ -60,10 +67,11 @@ public final class StackRm implements ShellCommand {
     public Outcome run(Session session) throws InterruptedException {
         List<StackChange> removed = new ArrayList<>();
         Outcome outcome = Outcome.each(stacks, stack -> {
+            boolean hadSource = removeSource(stack, session);
             List<StackChange> changes = control.leader()
                     .list(leader -> leader.removeStack(LeaderStub.reference(stack)), StackChangeList::getChangesList);
             removed.addAll(changes);
-            if (changes.isEmpty()) {
+            if (changes.isEmpty() && !hadSource) {
                 session.err().println("Nothing found in stack: " + stack);
                 session.err().flush();
             }
@@ -75,5 +83,19 @@ public final class StackRm implements ShellCommand {
             new ServiceWaiter(control, clock, Optional.empty()).awaitRemoved(removed, session);
         }
         return outcome;
+    }
+
+    /** Otherwise the source could deploy the stack again. */
+    private boolean removeSource(String stack, Session session) {
+        try {
+            boolean found = false;
+            for (StackSource source : sources) {
+                found |= source.remove(stack, session);
+            }
+            return found;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw SkepException.state(ErrorCodes.INTERRUPTED, "interrupted before stack " + stack + " was removed", "");
+        }
     }
 }

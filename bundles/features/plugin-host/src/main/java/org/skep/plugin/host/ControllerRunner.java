@@ -13,6 +13,7 @@ import org.skep.api.util.Backoff;
 import org.skep.protocol.extension.ControllerStatus;
 import org.skep.store.Store;
 import org.skep.store.loop.Loop;
+import org.skep.store.loop.Loops;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +41,7 @@ public final class ControllerRunner implements AutoCloseable {
     private final Committer committer;
     private final Loop loop;
     private final Loop watchdog;
+    private final OperationRunner operations;
     private volatile String name;
 
     // Guarded by this. The lock is never held during a call of the controller or the store.
@@ -49,15 +51,23 @@ public final class ControllerRunner implements AutoCloseable {
     /**
      * @param loop runs the controller; the runner closes this loop
      * @param watchdog a loop that runs no code of plug-ins
+     * @param loops provides the threads of the controller's operations
      */
     public ControllerRunner(
-            String owner, Controller controller, SwarmContext context, Committer committer, Loop loop, Loop watchdog) {
+            String owner,
+            Controller controller,
+            SwarmContext context,
+            Committer committer,
+            Loop loop,
+            Loop watchdog,
+            Loops loops) {
         this.owner = owner;
         this.controller = controller;
         this.context = context;
         this.committer = committer;
         this.loop = loop;
         this.watchdog = watchdog;
+        this.operations = new OperationRunner(owner, loops, watchdog, this::requestCall);
         this.name = controller.getClass().getSimpleName();
     }
 
@@ -88,6 +98,16 @@ public final class ControllerRunner implements AutoCloseable {
         }
         if (ended != null) {
             ended.release();
+        }
+    }
+
+    private void requestCall() {
+        Leadership current;
+        synchronized (this) {
+            current = leadership;
+        }
+        if (current != null) {
+            current.noteChange();
         }
     }
 
@@ -177,6 +197,7 @@ public final class ControllerRunner implements AutoCloseable {
 
         void close() {
             revoked = true;
+            operations.cancelAll();
             swarm.close();
         }
     }
@@ -210,8 +231,8 @@ public final class ControllerRunner implements AutoCloseable {
 
         private void subscribe(Set<Topic> topics) {
             Store.Watch opened = new TopicFilter(owner, topics).watch(store, changes -> {
-                if (!changes.changes().isEmpty() && changed.compareAndSet(false, true)) {
-                    loop.execute(this::runIfChanged);
+                if (!changes.changes().isEmpty()) {
+                    noteChange();
                 }
             });
             synchronized (ControllerRunner.this) {
@@ -220,6 +241,13 @@ public final class ControllerRunner implements AutoCloseable {
                 if (leadership != this) {
                     opened.close();
                 }
+            }
+        }
+
+        /** Thread-safe. */
+        void noteChange() {
+            if (changed.compareAndSet(false, true)) {
+                loop.execute(this::runIfChanged);
             }
         }
 
@@ -283,7 +311,7 @@ public final class ControllerRunner implements AutoCloseable {
                 current.started = true;
                 name = printable(controller.name());
                 subscribe(controller.topics());
-                controller.start();
+                controller.start(operations.forSession(current.swarm, () -> current.revoked));
             }
             return Objects.requireNonNull(controller.reconcile(current.swarm), "reconcile returned null");
         }

@@ -49,7 +49,7 @@ public final class ExtensionHost {
     synchronized void bindController(Controller controller, ServiceReference<Controller> reference) {
         owner(reference).ifPresent(owner -> {
             ControllerRunner runner = new ControllerRunner(
-                    owner, controller, context, committer, loops.open("skep-controller-" + owner), watchdog);
+                    owner, controller, context, committer, loops.open("skep-controller-" + owner), watchdog, loops);
             registry.addRunner(reference, runner);
             leaderStore.ifPresent(runner::start);
         });

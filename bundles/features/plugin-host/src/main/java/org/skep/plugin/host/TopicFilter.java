@@ -40,6 +40,7 @@ record TopicFilter(String owner, Set<Topic> topics) {
             case NODES -> Kind.NODE;
             case VOLUMES -> Kind.VOLUME;
             case SECRETS -> Kind.SECRET;
+            case STACKS -> Kind.REVISION;
             case RESOURCES -> Kind.PLUGIN_RESOURCE;
         };
     }

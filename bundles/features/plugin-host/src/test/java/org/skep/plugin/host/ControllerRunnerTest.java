@@ -63,7 +63,8 @@ class ControllerRunnerTest {
             new SwarmContext(manager.access, new PluginWatches(watchdog), ids -> Map.of(), watchdog.clock()),
             (transaction, precondition) -> precondition.run(),
             loop,
-            watchdog.open("watchdog"));
+            watchdog.open("watchdog"),
+            new ThreadLoops());
 
     @AfterEach
     void close() {

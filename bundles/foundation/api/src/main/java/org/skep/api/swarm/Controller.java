@@ -26,6 +26,11 @@ public interface Controller {
      */
     default void start() {}
 
+    /** Override this method instead of {@link #start()} if the controller has work that can exceed the time limit. */
+    default void start(Operations operations) {
+        start();
+    }
+
     /**
      * Compares the state with the desired state, and makes the necessary changes. Called at the start, after changes,
      * and when the returned delay has passed. One call may cover several changes. A call that a change causes starts at

@@ -8,5 +8,7 @@ public enum Topic {
     VOLUMES,
     SECRETS,
     /** The plug-in's own resources and settings. */
-    RESOURCES
+    RESOURCES,
+    /** The revisions of stacks. */
+    STACKS
 }

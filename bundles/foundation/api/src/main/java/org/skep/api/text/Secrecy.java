@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A secret masker for text that is logged, stored or displayed. It hides join tokens, unlock keys, and the values of
- * variables with names such as {@code PASSWORD} or {@code API_KEY}.
+ * A secret masker for text that is logged, stored or displayed. It hides join tokens, unlock keys, credentials in
+ * HTTP URLs, and the values of variables with names such as {@code PASSWORD} or {@code API_KEY}.
  */
 public final class Secrecy {
 
@@ -16,6 +16,8 @@ public final class Secrecy {
     public static final String STARS = "***";
 
     private static final Pattern TOKEN = Pattern.compile("\\b(SWMTKN-|SWMKEY-)[A-Za-z0-9+/=_-]+");
+
+    private static final Pattern URL_CREDENTIALS = Pattern.compile("\\b(https?://)[^/\\s@]++@");
 
     /**
      * Matches {@code NAME=}. The match must start at the beginning of a name, which keeps the search time linear even
@@ -48,7 +50,8 @@ public final class Secrecy {
 
     /** Masks the secrets in a text. A value ends where a shell word would end. */
     public static String mask(String text) {
-        String tokensMasked = TOKEN.matcher(text).replaceAll("$1" + STARS);
+        String tokensMasked = TOKEN.matcher(URL_CREDENTIALS.matcher(text).replaceAll("$1" + STARS + "@"))
+                .replaceAll("$1" + STARS);
         StringBuilder masked = new StringBuilder();
         Matcher name = ASSIGNMENT_START.matcher(tokensMasked);
         Matcher value = UNMASKED_VALUE.matcher(tokensMasked);

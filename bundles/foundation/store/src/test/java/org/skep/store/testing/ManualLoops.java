@@ -73,7 +73,8 @@ public final class ManualLoops implements Loops {
             settle();
         }
         synchronized (this) {
-            now = end;
+            // Work may have advanced the time further.
+            now = end.isAfter(now) ? end : now;
         }
     }
 

@@ -15,6 +15,7 @@ import org.skep.api.command.Role;
 import org.skep.api.file.IoReasons;
 import org.skep.control.access.UserRules;
 import org.skep.protocol.access.SwarmAccess;
+import org.skep.shell.keys.JdkEd25519;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,8 @@ public final class NodeUsers {
     @Activate
     public NodeUsers(@Reference FileUsers local) {
         this.local = local;
+        // Plug-ins that act for users can use MINA from now on, which may be before the SSH server starts.
+        JdkEd25519.install();
     }
 
     /** Sorted by name. */
@@ -73,6 +76,11 @@ public final class NodeUsers {
         return Stream.of(local.role(name), UserRules.find(swarm(), name).map(user -> UserRules.role(user.getRole())))
                 .flatMap(Optional::stream)
                 .reduce(UserRules::lower);
+    }
+
+    /** Returns the ID that distinguishes a swarm user from earlier users with the same name. */
+    public Optional<String> swarmUserId(String name) {
+        return UserRules.find(swarm(), name).map(user -> user.getId());
     }
 
     /** Whether the name belongs to a swarm user, and to no local user of this node. */

@@ -1,0 +1,50 @@
+package org.skep.git;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Requires;
+import org.skep.api.command.Role;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.api.swarm.Swarm;
+import org.skep.git.SyncState.Request;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code stack suspend}. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("stack suspend")
+@Requires(Role.OPERATOR)
+@Command(name = "suspend", description = "Stop deploying new commits of a stack, and cancel a running build")
+public final class StackSuspend implements ShellCommand {
+
+    @Parameters(paramLabel = "STACK", description = "Name of the stack", completionCandidates = GitStackNames.class)
+    private String name;
+
+    @Option(names = "--forget", description = "Also forget the repository; the services keep running")
+    private boolean forget;
+
+    private final Swarm swarm;
+
+    @Activate
+    public StackSuspend(@Reference Swarm swarm) {
+        this.swarm = swarm;
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        swarm.update(tx -> {
+            StateWriter state = new StateWriter(tx, GitStack.require(tx, name));
+            state.suspend(session.user() + " ran \"stack suspend\"", swarm.now());
+            if (forget) {
+                state.put(SyncState.REMOVE_REQUEST, Request.create());
+            }
+        });
+        return Outcome.text(name);
+    }
+}

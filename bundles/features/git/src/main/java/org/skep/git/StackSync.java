@@ -1,0 +1,56 @@
+package org.skep.git;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Requires;
+import org.skep.api.command.Role;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.api.swarm.Swarm;
+import org.skep.git.SyncState.Request;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code stack sync}. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("stack sync")
+@Requires(Role.OPERATOR)
+@Command(name = "sync", description = "Deploy the newest commit of a stack's Git repository now, and undo drift")
+public final class StackSync implements ShellCommand {
+
+    @Parameters(paramLabel = "STACK", description = "Name of the stack", completionCandidates = GitStackNames.class)
+    private String name;
+
+    @Option(
+            names = {"-d", "--detach"},
+            description = "Exit immediately instead of waiting for the deploy")
+    private boolean detach;
+
+    @Option(
+            names = {"-q", "--quiet"},
+            description = "Suppress progress output")
+    private boolean quiet;
+
+    private final Swarm swarm;
+
+    @Activate
+    public StackSync(@Reference Swarm swarm) {
+        this.swarm = swarm;
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        GitStack before = GitStack.require(swarm.view(), name);
+        swarm.update(tx ->
+                tx.put(SyncState.DEPLOY_REQUEST, GitStack.require(tx, name).name(), Request.create()));
+        return detach
+                ? Outcome.text(name)
+                : new DeployWaiter(swarm, session, quiet)
+                        .await(name, before.get(SyncState.LOG), before.get(SyncState.SUSPENSION));
+    }
+}

@@ -1,0 +1,119 @@
+package org.skep.git.remote;
+
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.zip.GZIPOutputStream;
+import org.eclipse.jgit.lib.Constants;
+import org.eclipse.jgit.lib.FileMode;
+import org.eclipse.jgit.lib.ObjectId;
+import org.eclipse.jgit.lib.ObjectLoader;
+import org.eclipse.jgit.lib.ObjectReader;
+import org.eclipse.jgit.revwalk.RevCommit;
+import org.eclipse.jgit.treewalk.TreeWalk;
+import org.skep.api.SkepException;
+
+/** Converts a directory of a commit to a compressed archive in memory. */
+final class TreeArchiver {
+
+    private static final int MAX_ENTRIES = 100_000;
+    private static final int MAX_PATH_BYTES = 4096;
+
+    /** The files may be this many times as large as the download. */
+    private static final int MAX_EXPANSION = 8;
+
+    private static final int MAX_LFS_POINTER_BYTES = 1024;
+    private static final String LFS_POINTER = "version https://git-lfs.github.com/spec/";
+
+    private final ObjectReader objects;
+    private final long maxBytes;
+    private final ByteArrayOutputStream archive = new ByteArrayOutputStream();
+    private long fileBytes;
+
+    TreeArchiver(ObjectReader objects, long maxBytes) {
+        this.objects = objects;
+        this.maxBytes = maxBytes;
+    }
+
+    Repositories.Snapshot archive(RevCommit commit, String directory) throws IOException, InterruptedException {
+        ObjectId tree = findTree(commit, directory);
+        try (OutputStream out = new BufferedOutputStream(new GZIPOutputStream(archive));
+                TreeWalk walk = new TreeWalk(objects)) {
+            TarWriter tar = new TarWriter(out, commit.name(), commit.getCommitTime());
+            walk.addTree(tree);
+            for (int entries = 1; walk.next(); entries++) {
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
+                if (entries > MAX_ENTRIES) {
+                    throw invalid("the commit has more than " + MAX_ENTRIES + " files and directories", "");
+                }
+                add(walk, tar);
+            }
+            tar.finish();
+        }
+        byte[] bytes = archive.toByteArray();
+        return new Repositories.Snapshot(tree.name(), () -> new ByteArrayInputStream(bytes));
+    }
+
+    private ObjectId findTree(RevCommit commit, String directory) throws IOException {
+        if (directory.isEmpty()) {
+            return commit.getTree();
+        }
+        try (TreeWalk found = TreeWalk.forPath(objects, directory, commit.getTree())) {
+            if (found == null || !found.isSubtree()) {
+                throw invalid("the commit has no directory " + directory, "");
+            }
+            return found.getObjectId(0);
+        }
+    }
+
+    private void add(TreeWalk walk, TarWriter tar) throws IOException {
+        String path = walk.getPathString();
+        FileMode mode = walk.getFileMode(0);
+        if (walk.getPathLength() > MAX_PATH_BYTES) {
+            throw invalid("a path is longer than " + MAX_PATH_BYTES + " bytes", "");
+        }
+        if (walk.isSubtree()) {
+            tar.directory(path);
+            walk.enterSubtree();
+            return;
+        }
+        if (FileMode.GITLINK.equals(mode.getBits())) {
+            throw invalid(path + " is a submodule, and submodules are not supported", "commit the files themselves");
+        }
+        ObjectLoader content = objects.open(walk.getObjectId(0), Constants.OBJ_BLOB);
+        fileBytes += content.getSize();
+        if (fileBytes > MAX_EXPANSION * maxBytes || archive.size() > maxBytes) {
+            throw tooLarge(maxBytes);
+        }
+        if (FileMode.SYMLINK.equals(mode.getBits())) {
+            tar.link(path, text(content, MAX_PATH_BYTES));
+        } else if (content.getSize() < MAX_LFS_POINTER_BYTES
+                && text(content, MAX_LFS_POINTER_BYTES).startsWith(LFS_POINTER)) {
+            throw invalid(path + " is stored in Git LFS, which is not supported", "commit the file itself");
+        } else {
+            tar.file(path, FileMode.EXECUTABLE_FILE.equals(mode.getBits()), content);
+        }
+    }
+
+    private static String text(ObjectLoader content, int maxBytes) throws IOException {
+        try (InputStream in = content.openStream()) {
+            return new String(in.readNBytes(maxBytes), StandardCharsets.UTF_8);
+        }
+    }
+
+    static SkepException tooLarge(long maxBytes) {
+        return invalid(
+                "the commit exceeds the size limit of " + (maxBytes >> 20) + " MiB",
+                "remove large files, or give the managers a larger heap");
+    }
+
+    static SkepException invalid(String cause, String hint) {
+        return SkepException.user(Repositories.INVALID_COMMIT, RemoteText.printable(cause), hint);
+    }
+}

@@ -1,0 +1,2 @@
+/** Reads remote repositories into memory, with JGit. */
+package org.skep.git.remote;

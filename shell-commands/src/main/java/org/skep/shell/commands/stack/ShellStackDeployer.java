@@ -1,0 +1,114 @@
+package org.skep.shell.commands.stack;
+
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.osgi.service.component.ComponentContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.command.Role;
+import org.skep.api.command.Session;
+import org.skep.api.stack.StackDeployer;
+import org.skep.api.stack.StackUser;
+import org.skep.control.Control;
+import org.skep.control.access.Permission;
+import org.skep.control.access.Principal;
+import org.skep.control.access.UserRules;
+import org.skep.protocol.control.RollbackStackRequest;
+import org.skep.protocol.control.StackChangeList;
+import org.skep.shell.users.NodeUsers;
+import org.skep.shell.visit.Lines;
+import org.skep.shell.visit.Visitor;
+
+/** Runs the deploys of plug-ins through the shell, so that the shell's checks and the audit log apply. */
+@Component(scope = ServiceScope.BUNDLE)
+public final class ShellStackDeployer implements StackDeployer {
+
+    static final String BUILD_IF_NEEDED = "--build-if-needed";
+
+    private final String plugin;
+    private final Lines shell;
+    private final NodeUsers users;
+    private final Control control;
+
+    @Activate
+    public ShellStackDeployer(
+            ComponentContext component,
+            @Reference Lines shell,
+            @Reference NodeUsers users,
+            @Reference Control control) {
+        this.plugin = component.getUsingBundle().getSymbolicName();
+        this.shell = shell;
+        this.users = users;
+        this.control = control;
+    }
+
+    @Override
+    public StackUser userOf(Session session) {
+        String name = session.user();
+        if (name.equals(UserRules.LOCAL)) {
+            return new StackUser(name, "");
+        }
+        return users.swarmUserId(name)
+                .filter(id -> users.isOnlySwarmUser(name))
+                .map(id -> new StackUser(name, id))
+                .orElseThrow(() -> SkepException.user(
+                        ErrorCodes.FORBIDDEN,
+                        "cannot deploy as user '" + name + "' later, because the user exists only on this node",
+                        "log in as a user of the swarm; see \"user ls\""));
+    }
+
+    private Role role(StackUser user) {
+        if (user.name().equals(UserRules.LOCAL)) {
+            return Role.ADMIN;
+        }
+        return users.swarmUserId(user.name())
+                .filter(user.id()::equals)
+                .flatMap(id -> users.role(user.name()))
+                .orElseThrow(() -> SkepException.user(
+                        ErrorCodes.USER_REMOVED,
+                        "user '" + user.name() + "', who set up the deploy, was removed from the swarm",
+                        "repeat \"stack deploy\" as another user"));
+    }
+
+    @Override
+    public void authorize(StackUser user, String stack, List<String> secrets) throws InterruptedException {
+        Principal principal = new Principal(user.name(), () -> role(user));
+        principal.require(Permission.MANAGE_SERVICES, () -> "deploying stack " + stack);
+        principal.<Void, RuntimeException>run(() -> {
+            secrets.forEach(control.secrets()::get);
+            return null;
+        });
+    }
+
+    @Override
+    public void deploy(StackUser user, String stack, List<String> flags, InputStream archive, Consumer<String> output)
+            throws InterruptedException {
+        List<String> words = new ArrayList<>(List.of("stack", "deploy", "--detach", BUILD_IF_NEEDED));
+        words.addAll(flags);
+        words.addAll(List.of("--", stack, "-"));
+        CommandOutput lines = new CommandOutput(output);
+        Visitor visitor = new Visitor(user.name(), () -> role(user), plugin, archive, lines, lines, Optional.empty());
+        if (shell.run(words, visitor) != 0) {
+            throw SkepException.state("DEPLOY_FAILED", lines.errors(), "");
+        }
+    }
+
+    @Override
+    public Map<String, String> drift(String stack, long revision) {
+        RollbackStackRequest request = RollbackStackRequest.newBuilder()
+                .setStack(stack)
+                .setRevision(revision)
+                .setDryRun(true)
+                .build();
+        return StackDrift.of(
+                control.leader().list(leader -> leader.rollbackStack(request), StackChangeList::getChangesList));
+    }
+}

@@ -1,0 +1,106 @@
+package org.skep.shell.commands.stack;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.stack.StackSource;
+import org.skep.shell.commands.service.WaitOptions;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** The flags that the stack sources of plug-ins add to one instance of {@code stack deploy}. */
+final class SourceFlags {
+
+    /** Flags that affect only the waiting command, and not the source's deploys. */
+    private static final Set<String> CLIENT_FLAGS = Set.of("--detach", "--quiet", "--build");
+
+    private static final Set<String> UNSUPPORTED_FLAGS = Set.of("--dry-run");
+
+    private final CommandSpec command;
+    private final List<StackSource> sources;
+    private final List<StackSource> declared = new ArrayList<>();
+
+    /** Adds the flags to the command. Omits a source if one of the source's flags is in use. */
+    SourceFlags(CommandSpec command, List<StackSource> sources) {
+        this.command = command;
+        this.sources = List.copyOf(sources);
+        for (StackSource source : this.sources) {
+            if (names(source).stream().noneMatch(command.optionsMap()::containsKey)) {
+                source.flags().forEach(flag -> command.addOption(option(flag)));
+                declared.add(source);
+            }
+        }
+    }
+
+    private static OptionSpec option(StackSource.Flag flag) {
+        return OptionSpec.builder(flag.name())
+                .type(String.class)
+                .paramLabel(flag.valueName())
+                // picocli uses the description as a format string.
+                .description(flag.help().replace("%", "%%"))
+                .build();
+    }
+
+    private static List<String> names(StackSource source) {
+        return source.flags().stream().map(StackSource.Flag::name).toList();
+    }
+
+    boolean matches(List<StackSource> current) {
+        return sources.equals(List.copyOf(current));
+    }
+
+    /** Passes the command to a source, if the user has set a flag of that source. */
+    Optional<Outcome> deploy(String stack, String directory, WaitOptions wait, Session session)
+            throws InterruptedException {
+        ParseResult parsed = command.commandLine().getParseResult();
+        for (StackSource source : declared) {
+            List<String> names = names(source);
+            Map<String, String> values = new TreeMap<>();
+            names.stream()
+                    .filter(parsed::hasMatchedOption)
+                    .forEach(name -> values.put(name, parsed.matchedOptionValue(name, "")));
+            if (values.isEmpty()) {
+                continue;
+            }
+            String selector = names.get(0);
+            if (!values.containsKey(selector)) {
+                throw usageError(values.keySet().iterator().next() + " requires " + selector);
+            }
+            if (!directory.isEmpty()) {
+                throw usageError(selector + " cannot be combined with a directory or standard input");
+            }
+            List<String> flags = deployFlags(parsed, names);
+            return Optional.of(
+                    source.deploy(new StackSource.Request(stack, values, flags, wait.detach(), wait.quiet()), session));
+        }
+        return Optional.empty();
+    }
+
+    private List<String> deployFlags(ParseResult parsed, List<String> sourceFlags) {
+        List<String> flags = new ArrayList<>();
+        for (OptionSpec option : parsed.matchedOptionsSet()) {
+            String name = option.longestName();
+            if (UNSUPPORTED_FLAGS.contains(name)) {
+                throw usageError(sourceFlags.get(0) + " cannot be combined with " + name);
+            }
+            if (!sourceFlags.contains(name) && !CLIENT_FLAGS.contains(name)) {
+                Object value = option.getValue();
+                (value instanceof Collection<?> values ? values : List.of(value))
+                        .forEach(element -> flags.add(name + "=" + element));
+            }
+        }
+        return flags;
+    }
+
+    private ParameterException usageError(String message) {
+        return new ParameterException(command.commandLine(), message);
+    }
+}
