@@ -50,6 +50,7 @@
     <module>bundles/features/volumes</module>
     <module>bundles/features/images</module>
     <module>bundles/features/jobs</module>
+    <module>bundles/features/image-updates</module>
     <module>bundles/features/releases</module>
     <module>bundles/features/git</module>
     <module>bundles/features/history</module>
@@ -202,6 +203,11 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.git</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.image.updates</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

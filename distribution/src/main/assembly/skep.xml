@@ -159,6 +159,7 @@
         <include>org.skep:org.skep.plugins</include>
         <include>org.skep:org.skep.shell.commands</include>
         <include>org.skep:org.skep.jobs</include>
+        <include>org.skep:org.skep.image.updates</include>
         <include>org.skep:org.skep.releases</include>
         <include>org.skep:org.skep.git</include>
         <include>org.skep:org.skep.history</include>

@@ -74,6 +74,7 @@ class ArchitectureIT {
             Map.entry("org.skep.proxy", Set.of("api")),
             Map.entry("org.skep.plugins", Set.of("api")),
             Map.entry("org.skep.jobs", Set.of("api")),
+            Map.entry("org.skep.image.updates", Set.of("api")),
             Map.entry("org.skep.releases", Set.of("api")),
             Map.entry("org.skep.git", Set.of("api")),
             Map.entry("org.skep.builds", Set.of("protocol", "api", "compose", "control", "images", "shell")),
@@ -164,7 +165,8 @@ class ArchitectureIT {
 
     static Stream<Path> managerPlugins() {
         return Stream.concat(
-                skepBundles().filter(jar -> Set.of("org.skep.jobs", "org.skep.git", "org.skep.alerts")
+                skepBundles().filter(jar -> Set.of(
+                                "org.skep.jobs", "org.skep.image.updates", "org.skep.git", "org.skep.alerts")
                         .contains(BundleManifests.symbolicName(jar))),
                 Stream.of(
                         Distribution.sources().resolve("examples/autoscaler/target/org.example.autoscaler-1.0.0.jar")));
@@ -175,9 +177,8 @@ class ArchitectureIT {
     @MethodSource("managerPlugins")
     void pluginImportsOnlyThePublicApi(Path jar) {
         assertThat(BundleManifests.imports(jar))
-                .allMatch(
-                        name -> name.matches(
-                                "(org\\.skep\\.api|picocli|org\\.apache\\.sshd|org\\.xml\\.sax|org\\.slf4j|org\\.osgi|javax?)(\\..+)?"));
+                .allMatch(name -> name.matches(
+                        "(org\\.skep\\.api|picocli|org\\.(apache\\.sshd|xml\\.sax|slf4j|osgi)|javax?)(\\..+)?"));
     }
 
     /** Otherwise a manager that is starting or stopping would report the bundle's methods as stopped. */

@@ -87,7 +87,10 @@ class GitIT {
     }
 
     private static int webhook(String key) throws Exception {
-        String body = "{}";
+        return webhook(key, "{}");
+    }
+
+    private static int webhook(String key, String body) throws Exception {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
         HttpRequest request = HttpRequest.newBuilder(
@@ -125,17 +128,24 @@ class GitIT {
                     + " --git-webhook-secret hook --git-interval 1h --rollback-on-failure shop";
 
             assertThat(node.skep(deploy).expect(1).err()).contains(server.hostKey(), "--git-host-key");
+            assertThat(node.skep(deploy + " --dry-run").expect(2).err()).contains("cannot be combined with --dry-run");
+            assertThat(node.skep(deploy + " -").expect(2).err()).contains("cannot be combined with a directory");
+            assertThat(node.skep("stack deploy --git-interval 1m shop")
+                            .expect(2)
+                            .err())
+                    .contains("requires --git");
             assertThat(listed("shop", "{{.Sync}}")).isEmpty();
             assertThat(node.skep(deploy + " --git-host-key " + server.hostKey())
                             .expect(0)
                             .out())
                     .contains("Creating service shop_web", "Stack shop runs commit " + first.substring(0, 7));
-            assertThat(skep("stack logs --deploy shop")).contains("FROM busybox");
+            assertThat(skep("stack logs --deploy shop")).contains("Building web", "busybox");
             assertThat(skep("stack history shop")).contains(first.substring(0, 7));
             assertThat(skep("task exec shop_web.1 env")).contains("RELEASE=1", "DAEMON_PATH=unset");
             String tasks = tasks();
 
             assertThat(webhook("another-key")).isEqualTo(403);
+            assertThat(webhook(WEBHOOK_KEY, " ".repeat((25 << 20) + 1))).isEqualTo(413);
             String unrelated = push(repository, "app/README.md", "A shop");
             awaitListed("shop", "{{.Sync}} {{.Commit}}", "synced " + unrelated);
             String broken = push(repository, "app/web/Dockerfile", "FROM busybox\nCOPY missing /\n");
@@ -168,11 +178,46 @@ class GitIT {
     }
 
     @Test
+    void aSyncKeepsTheNewDigestOfAFollowedTag() throws Exception {
+        assumeTrue(LocalRegistry.isInstalled(), "Debian's package docker-registry is not installed");
+        GitRepository repository = new GitRepository(directory.resolve("site"));
+        LocalRegistry.Password password = LocalRegistry.Password.FIRST;
+        try (GitSshServer server = new GitSshServer(repository, "127.0.0.1", directory);
+                LocalRegistry registry = LocalRegistry.start(directory.resolve("registry"), password)) {
+            String image = registry.push("web:v1", password);
+            node.skepWithInput(password.text, "login", "-u", "alice", "--password-stdin", registry.address())
+                    .expectSuccess();
+            String compose = COMPOSE.formatted("image: " + image).replace("command:", "entrypoint:");
+            repository.commit("compose.yaml", compose);
+            skep("secret create site-key " + server.clientKey());
+            node.skep("stack deploy --with-registry-auth --git " + server.url()
+                            + " --git-secret site-key --git-host-key " + server.hostKey() + " site")
+                    .expect(0);
+            String inspect = "service inspect --format '{{.Spec.TaskTemplate.ContainerSpec.Image}}' site_web";
+            String first = skep(inspect);
+
+            registry.push("web:v2", "web:v1", password);
+            repository.commit("compose.yaml", compose + "    x-skep: {image: {check: 12h}}\n");
+            node.skep("stack sync site").expect(0);
+            await().atMost(TIMEOUT).until(() -> !skep(inspect).equals(first));
+            String second = skep(inspect);
+            assertThat(skep("service history site_web")).contains("image.updates");
+            skep("service scale -d site_web=2");
+            awaitListed("site", "({{.Drift}})", "(site_web: replicas 1 -> 2)");
+
+            node.skep("stack sync site").expect(0);
+            assertThat(skep(inspect)).isEqualTo(second);
+            skep("stack rm site");
+        }
+    }
+
+    @Test
     void deploysOverHttpsWithTheCurrentRightsOfTheUser() throws Exception {
         GitRepository repository = new GitRepository(directory.resolve("blog"));
         String first = repository.commit("compose.yaml", """
                 services:
-                  web: {image: busybox, command: sleep 1000, network_mode: none, stop_signal: KILL, deploy: {update_config: {monitor: 100ms}}}
+                  web: {image: busybox, command: sleep 1000, network_mode: none, stop_signal: KILL,
+                        deploy: {update_config: {monitor: 100ms}}}
                 """);
         String compose = Files.readString(repository.directory().resolve("compose.yaml"));
         Path key = directory.resolve("ci");

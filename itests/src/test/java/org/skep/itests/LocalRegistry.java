@@ -87,11 +87,16 @@ final class LocalRegistry implements AutoCloseable {
 
     /** Pushes a local image to the registry, removes the new tag from the local engine, and returns that tag. */
     String push(String image, Password password) throws IOException {
+        return push(image, image, password);
+    }
+
+    /** Pushes a local image under another name. */
+    String push(String image, String target, Password password) throws IOException {
         String login = Base64.getEncoder().encodeToString(("alice:" + password.text).getBytes(StandardCharsets.UTF_8));
         Files.writeString(
                 directory.resolve("config.json"),
                 "{\"auths\": {\"%s\": {\"auth\": \"%s\"}}}".formatted(address(), login));
-        String name = address() + "/team/" + image;
+        String name = address() + "/team/" + target;
         docker("tag", image, name).expectSuccess();
         docker("push", name).expectSuccess();
         docker("rmi", name).expectSuccess();

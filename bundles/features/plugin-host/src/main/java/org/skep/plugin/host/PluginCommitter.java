@@ -183,6 +183,15 @@ public record PluginCommitter(ManagerStore store, ServiceWriter services, Plugin
                             (label.hasValue() ? "set label " : "remove label ") + ErrorValues.sanitize(label.getKey());
                     change(tx, label.getServiceId(), description, changes, service -> setLabel(tx, service, label, by));
                 }
+                case SET_IMAGE_DIGEST -> {
+                    PluginWrite.SetImageDigest image = write.getSetImageDigest();
+                    change(
+                            tx,
+                            image.getServiceId(),
+                            "set the image digest " + ErrorValues.sanitize(image.getDigest()),
+                            changes,
+                            service -> setImageDigest(tx, service, image.getDigest(), by));
+                }
                 case SCALE -> {
                     PluginWrite.Scale scale = write.getScale();
                     change(
@@ -255,7 +264,20 @@ public record PluginCommitter(ManagerStore store, ServiceWriter services, Plugin
         } else {
             changed.getAnnotationsBuilder().removeLabels(label.getKey());
         }
-        ServiceSpec spec = changed.build();
+        update(tx, service, changed.build(), by);
+    }
+
+    private void setImageDigest(Transaction tx, Service service, String digest, Requester by) {
+        if (!digest.matches("[a-z0-9]+:[0-9a-f]{32,128}")) {
+            throw SkepException.user("IMAGE_INVALID", "invalid digest " + ErrorValues.sanitize(digest), "");
+        }
+        ServiceSpec.Builder changed = service.getSpec().toBuilder();
+        String tag = changed.getTask().getContainer().getImage().replaceFirst("@.*", "");
+        changed.getTaskBuilder().getContainerBuilder().setImage(tag + "@" + digest);
+        update(tx, service, changed.build(), by);
+    }
+
+    private void update(Transaction tx, Service service, ServiceSpec spec, Requester by) {
         if (spec.equals(service.getSpec())) {
             return;
         }

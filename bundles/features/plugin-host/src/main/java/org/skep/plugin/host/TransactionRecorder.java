@@ -137,6 +137,14 @@ final class TransactionRecorder extends PluginView implements SwarmTransaction {
     }
 
     @Override
+    public void setImageDigest(String serviceId, String digest) {
+        add(PluginWrite.newBuilder()
+                .setSetImageDigest(PluginWrite.SetImageDigest.newBuilder()
+                        .setServiceId(requireService(serviceId).getId())
+                        .setDigest(digest)));
+    }
+
+    @Override
     public void scale(String serviceId, long replicas, ServiceOption option) {
         if (replicas < 0) {
             throw SkepException.user(

@@ -22,6 +22,11 @@ public interface ServiceDefinition {
 
     Map<String, String> labels();
 
+    /** Returns the image, with the digest that Skep has resolved, if any: {@code NAME:TAG@sha256:...}. */
+    default String image() {
+        return "";
+    }
+
     Mode mode();
 
     /** Returns the replica count of a replicated service; 0 for a stopped service and for other modes. */

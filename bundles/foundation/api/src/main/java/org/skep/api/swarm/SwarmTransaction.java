@@ -29,6 +29,14 @@ public interface SwarmTransaction extends SwarmView {
     void setLabel(String serviceId, String key, Optional<String> value);
 
     /**
+     * Updates a service to another digest of its image, as {@code service update} does. A job uses the digest from its
+     * next run. The revision names the plug-in.
+     *
+     * @param digest such as {@code sha256:...}
+     */
+    void setImageDigest(String serviceId, String digest);
+
+    /**
      * Sets the replica count of a replicated service, without a revision.
      *
      * @param option while the service has this option, a deploy or a rollback keeps the count

@@ -24,6 +24,11 @@ public record SpecDefinition(ServiceSpec spec) implements ServiceDefinition {
     }
 
     @Override
+    public String image() {
+        return spec.getTask().getContainer().getImage();
+    }
+
+    @Override
     public Mode mode() {
         return switch (spec.getModeCase()) {
             case REPLICATED, MODE_NOT_SET -> Mode.REPLICATED;

@@ -1,0 +1,2 @@
+/** Follows the image tags of services. This plug-in uses only the public API. */
+package org.skep.image.updates;
