@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 import org.eclipse.jgit.internal.storage.dfs.DfsBlockCache;
 import org.eclipse.jgit.internal.storage.dfs.DfsBlockCacheConfig;
 import org.eclipse.jgit.internal.storage.dfs.DfsRepositoryDescription;
 import org.eclipse.jgit.internal.storage.dfs.InMemoryRepository;
 import org.eclipse.jgit.lib.Config;
 import org.eclipse.jgit.lib.ObjectInserter;
+import org.eclipse.jgit.lib.RepositoryCacheConfig;
+import org.eclipse.jgit.lib.internal.WorkQueue;
 import org.eclipse.jgit.storage.file.FileBasedConfig;
 import org.eclipse.jgit.transport.PackParser;
 import org.eclipse.jgit.util.FS;
@@ -28,6 +31,12 @@ final class MemoryRepository extends InMemoryRepository {
     static {
         SystemReader.setInstance(new IsolatedSystem());
         DfsBlockCache.reconfigure(new DfsBlockCacheConfig().setBlockLimit(CACHE_BYTES));
+        // Otherwise JGit's timer thread would outlive the bundle.
+        RepositoryCacheConfig cache = new RepositoryCacheConfig();
+        cache.setCleanupDelay(RepositoryCacheConfig.NO_CLEANUP);
+        cache.install();
+        WorkQueue.getExecutor().setKeepAliveTime(100, TimeUnit.MILLISECONDS);
+        WorkQueue.getExecutor().allowCoreThreadTimeOut(true);
     }
 
     private final long maxObjectBytes;

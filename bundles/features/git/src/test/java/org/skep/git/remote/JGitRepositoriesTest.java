@@ -143,6 +143,19 @@ class JGitRepositoriesTest {
     }
 
     @Test
+    void leavesNoThreads() throws Exception {
+        download(over("https", ""));
+        download(over("ssh", ""));
+
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (thread.getName().matches("JGit.*|sshd-SshClient.*")) {
+                thread.join(10_000);
+                assertThat(thread.isAlive()).as(thread.getName()).isFalse();
+            }
+        }
+    }
+
+    @Test
     void refusesAChangedOrMissingHostKey() throws Exception {
         Remote pinned = over("ssh", "");
         ssh.changeHostKey();
