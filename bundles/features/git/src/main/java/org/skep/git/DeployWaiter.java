@@ -27,6 +27,7 @@ record DeployWaiter(Swarm swarm, Session session, boolean quiet) {
             before.ifPresent(follower::skip);
             Instant noticeTime = swarm.now().plus(NOTICE_DELAY);
             Set<String> shown = new HashSet<>();
+            boolean applied = false;
             while (true) {
                 GitStack stack = GitStack.require(follower.next(), name);
                 if (!quiet) {
@@ -38,10 +39,17 @@ record DeployWaiter(Swarm swarm, Session session, boolean quiet) {
                             stack,
                             "the stack was suspended, because " + current.get().reason());
                 }
-                if (!stack.has(SyncState.DEPLOY_REQUEST) && hasEnded(stack)) {
+                if (!applied && !stack.has(SyncState.DEPLOY_REQUEST)) {
+                    // A later check can fail too, but does not affect the release.
+                    if (!stack.checkError().isEmpty()) {
+                        throw failed(stack, stack.checkError());
+                    }
+                    applied = true;
+                }
+                if (applied && hasEnded(stack)) {
                     return Outcome.text("Stack " + name + " runs commit " + GitStack.shorten(stack.deployedCommit()));
                 }
-                if (!stack.has(SyncState.DEPLOY_REQUEST) && needsPromotion(stack)) {
+                if (applied && needsPromotion(stack)) {
                     return Outcome.text("The canaries are running. Use \"stack promote " + name
                             + "\" or \"stack rollback " + name + "\".");
                 }
@@ -56,8 +64,9 @@ record DeployWaiter(Swarm swarm, Session session, boolean quiet) {
     }
 
     private static boolean hasEnded(GitStack stack) {
-        if (!stack.error().isEmpty()) {
-            throw failed(stack, stack.error());
+        String error = stack.get(SyncState.ATTEMPT).map(Attempt::error).orElse("");
+        if (!error.isEmpty()) {
+            throw failed(stack, error);
         }
         if (stack.attemptIn(Attempt.State.ROLLED_BACK).isPresent()) {
             throw failed(stack, "a user has rolled the commit back");
