@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -31,35 +27,10 @@ class AccessIT {
     private static final String SERVICE =
             "{\"Name\":\"web\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"x\"%s}%s}}";
 
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private static final Map<String, Dashboard> DASHBOARDS = new HashMap<>();
+    private static final Map<String, DashboardClient> DASHBOARDS = new HashMap<>();
 
     private static SkepNode node;
     private static Path key;
-
-    /** A signed-in browser. */
-    private record Dashboard(String address, String cookie) {
-
-        static Dashboard signIn(String user) throws Exception {
-            String[] link =
-                    node.sshAs(user, key, "", "ui").expectSuccess().strip().split("/#");
-            HttpResponse<String> response = new Dashboard(link[0], "none=none").post("/enter", link[1]);
-            return new Dashboard(
-                    link[0],
-                    response.headers().firstValue("Set-Cookie").orElseThrow().split(";")[0]);
-        }
-
-        HttpResponse<String> post(String path, String body) throws Exception {
-            return HTTP.send(
-                    HttpRequest.newBuilder(URI.create(address + path))
-                            .header("Skep-Page", "1")
-                            .header("Cookie", cookie)
-                            .POST(HttpRequest.BodyPublishers.ofString(body))
-                            .build(),
-                    HttpResponse.BodyHandlers.ofString());
-        }
-    }
 
     @BeforeAll
     static void start() throws Exception {
@@ -76,7 +47,7 @@ class AccessIT {
         for (String role : ROLES) {
             node.skep("user", "add", role, "--role", role, "--key", key + ".pub")
                     .expectSuccess();
-            DASHBOARDS.put(role, Dashboard.signIn(role));
+            DASHBOARDS.put(role, DashboardClient.signIn(node, role, key));
         }
         node.skep("swarm update --restrict-operators").expectSuccess();
         node.skep("service create --quiet --name host x sleep 600").expectSuccess();
@@ -186,14 +157,7 @@ class AccessIT {
                                 .expectSuccess()
                                 .strip())
                 : parts[1];
-        String body = parts.length > 2 ? parts[2] : "";
-        String request = parts[0] + " " + path
-                + " HTTP/1.1\r\nHost: skep\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: "
-                + body.length() + "\r\n\r\n" + body;
-        String response =
-                node.sshAs(user, key, request, "docker system dial-stdio").out();
-        assertThat(response).startsWith("HTTP/1.1 ");
-        return response;
+        return node.requestAs(user, key, parts[0] + " " + path, parts.length > 2 ? parts[2] : "");
     }
 
     @Test

@@ -109,6 +109,18 @@ class DockerServicesIT {
         assertThat(node.skep("task", "exec", "web.1", "sh", "-c", "echo $TOKEN").expectSuccess())
                 .isEqualTo("hunter2\n");
 
+        assertThat(node.docker(
+                                "inspect",
+                                node.docker("ps", "-q", "--filter", "label=org.skep.secret-variable.TOKEN")
+                                        .expectSuccess()
+                                        .strip())
+                        .expectSuccess())
+                .contains("\"Env\"")
+                .doesNotContain("hunter");
+        // The Docker client sends the service back without the field Env of the secret.
+        node.docker("service", "update", "--detach", "--label-add", "a=b", "web")
+                .expectSuccess();
+
         node.skepWithInput("hunter3", "secret", "update", "token", "-").expectSuccess();
         assertThat(node.skep("task", "exec", "web.1", "sh", "-c", "echo $TOKEN").expectSuccess())
                 .isEqualTo("hunter3\n");

@@ -1,5 +1,6 @@
 package org.skep.itests;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -33,6 +34,7 @@ final class SkepNode implements AutoCloseable {
     private final Distribution distribution;
     private final Path stateDir;
     private final List<String> options;
+    private List<String> sharedSshOptions = List.of();
     private final int sshPort;
     private Process process;
     private int startCount;
@@ -180,6 +182,26 @@ final class SkepNode implements AutoCloseable {
         return ProcessRunner.run(command, input.getBytes(StandardCharsets.UTF_8), Map.of());
     }
 
+    /**
+     * Sends a request to the Docker API over SSH, and returns the response with its status line and headers.
+     *
+     * @param call the method and the path
+     */
+    String requestAs(String user, Path key, String call, String json) {
+        String request = call
+                + " HTTP/1.1\r\nHost: skep\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: "
+                + json.length() + "\r\n\r\n" + json;
+        String response = sshAs(user, key, request, "docker system dial-stdio").out();
+        assertThat(response).startsWith("HTTP/1.1 ");
+        return response;
+    }
+
+    /** Makes the SSH commands of each user share one connection, which ends with the daemon. */
+    void shareSshConnections(Path socketDirectory) {
+        sharedSshOptions = List.of(
+                "-o", "ControlMaster=auto", "-o", "ControlPersist=60", "-o", "ControlPath=" + socketDirectory + "/%r");
+    }
+
     List<String> sshCommand(String user, Path key, String... sshOptions) {
         List<String> command = new ArrayList<>(List.of(
                 "ssh",
@@ -197,6 +219,7 @@ final class SkepNode implements AutoCloseable {
                 "LogLevel=ERROR",
                 "-o",
                 "BatchMode=yes"));
+        command.addAll(sharedSshOptions);
         command.addAll(Arrays.asList(sshOptions));
         command.add(user + "@127.0.0.1");
         return command;

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.api.swarm.LimitedChange;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.ServiceInfo;
@@ -17,6 +18,7 @@ import org.skep.api.swarm.ServiceOption;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.ingress.route.IngressSettings;
+import org.skep.ingress.route.LimitedRoutes;
 import org.skep.ingress.route.NodeProblem;
 import org.skep.ingress.route.ProxySettings;
 import org.skep.ingress.route.Route;
@@ -46,6 +48,11 @@ public final class RouteExtension implements ServiceExtension {
     @Override
     public void validate(ServiceDefinition service, List<ServiceDefinition> others) {
         RouteValidator.check(service, others, swarm.localView());
+    }
+
+    @Override
+    public void authorize(LimitedChange change) {
+        LimitedRoutes.check(change, swarm.localView());
     }
 
     @Override

@@ -13,6 +13,9 @@ interface BuildHost {
     /** Throws if the user may not run the build. */
     void check(String service, Build build);
 
+    /** Throws if the user may not read an image that the project does not build. */
+    default void checkBaseImage(String image) {}
+
     /** Returns the absolute path of a context directory. Throws if the user may not read the directory. */
     String locateContext(String service, String directory);
 

@@ -112,6 +112,7 @@ final class BuildPlanner {
                 .filter(other -> removeImages(baseImages, tags(other))
                         || definition.contexts().containsValue(Build.SERVICE_CONTEXT + other))
                 .toList();
+        baseImages.forEach(host::checkBaseImage);
         needed.addAll(dependencies);
         dependencies.forEach(dependency -> visit(dependency, path));
         boolean pull = definition.pull() || overrides.pull();

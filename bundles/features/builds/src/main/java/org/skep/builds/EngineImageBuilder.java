@@ -10,6 +10,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
+import org.skep.api.command.StackScope;
 import org.skep.api.runtime.ImagePusher;
 import org.skep.api.runtime.NodeImages;
 import org.skep.api.runtime.ResolvedImage;
@@ -79,7 +80,10 @@ public final class EngineImageBuilder implements ImageBuilder {
         StoredImages images = new StoredImages(control.images(), pushers.get(0), engine);
         EarlierBuilds earlierBuilds =
                 new EarlierBuilds(project.name(), control.nodes().get("self").getId(), builds.get(0), images, engine);
+        StackBuildHost host = new StackBuildHost(project, archive, session);
+        StackScope scope = control.scope();
         return new StackImageBuilder(project, archive, engine, earlierBuilds, images, builds.get(0))
-                .buildAll(overrides);
+                .buildAll(
+                        scope.isLimited() ? new LimitedBuildHost(host, control.hostAccess(), scope) : host, overrides);
     }
 }

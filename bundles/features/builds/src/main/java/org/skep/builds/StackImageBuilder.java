@@ -31,10 +31,10 @@ record StackImageBuilder(
         SwarmBuilds builds) {
 
     /** Returns the stored image of each service that has a build section. */
-    Map<String, ResolvedImage> buildAll(BuildOverrides overrides) throws InterruptedException {
+    Map<String, ResolvedImage> buildAll(BuildHost host, BuildOverrides overrides) throws InterruptedException {
         Map<String, ResolvedImage> stored = new LinkedHashMap<>();
         try {
-            BuildHost host = new StackBuildHost(project, archive, engine.session());
+
             List<BuildStep> steps = new BuildPlanner(project.services(), host, engine.images(), overrides)
                     .plan(project.services().keySet());
             if (steps.isEmpty()) {

@@ -131,7 +131,13 @@ final class EventLog {
 
     private static Event toEvent(RecordedEvent stored) {
         Instant time = Times.instant(stored.getTime());
-        return new Event(time, stored.getType(), stored.getAction(), stored.getId(), stored.getAttributesMap());
+        return new Event(
+                time,
+                stored.getType(),
+                stored.getAction(),
+                stored.getId(),
+                stored.getAttributesMap(),
+                stored.getStack());
     }
 
     private static RecordedEvent toRecordedEvent(Entry entry) {
@@ -143,6 +149,7 @@ final class EventLog {
                 .setAction(event.action())
                 .setId(event.id())
                 .putAllAttributes(event.attributes())
+                .setStack(event.stack())
                 .build();
     }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.skep.control.Events.Event;
+import org.skep.control.Stacks;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigSpec;
@@ -38,6 +39,7 @@ final class EventMapper {
 
     private String id;
     private String action;
+    private String stack = "";
 
     private EventMapper(Change change) {
         this.change = change;
@@ -65,11 +67,11 @@ final class EventMapper {
             task(task);
         } else if (object instanceof Network network) {
             meta = Optional.of(network.getMeta());
-            setName(network.getSpec().getAnnotations().getName());
+            describe(network.getSpec().getAnnotations());
             reportable |= differs(Network::getSpec, network);
         } else if (object instanceof Volume volume) {
             meta = Optional.of(volume.getMeta());
-            setName(volume.getSpec().getAnnotations().getName());
+            describe(volume.getSpec().getAnnotations());
             reportable |= differs(Volume::getSpec, volume);
             if (change.before() instanceof Volume old && change.after() != null) {
                 recordIfChanged("move", movePhase(old), movePhase(volume));
@@ -95,12 +97,17 @@ final class EventMapper {
         }
         Instant time = change.deleted() ? now : meta.map(this::time).orElse(now);
         String type = change.kind().name().toLowerCase(Locale.ROOT);
-        return Optional.of(new Event(time, type, action, id, attributes));
+        return Optional.of(new Event(time, type, action, id, attributes, stack));
     }
 
     private Instant time(Meta meta) {
         Timestamp written = change.created() ? meta.getCreatedAt() : meta.getUpdatedAt();
         return Times.instant(written);
+    }
+
+    private void describe(Annotations annotations) {
+        setName(annotations.getName());
+        stack = Stacks.nameOf(annotations);
     }
 
     private void setName(String name) {
@@ -114,6 +121,7 @@ final class EventMapper {
     private void describeContent(Annotations annotations, ContentVersion version) {
         boolean first = version.getFirst().isEmpty();
         setName(first ? annotations.getName() : version.getName());
+        stack = Stacks.nameOf(annotations);
         if (!first) {
             attributes.put("version", Long.toUnsignedString(version.getNumber()));
             id = version.getFirst();
@@ -143,7 +151,7 @@ final class EventMapper {
     }
 
     private void service(Service service) {
-        setName(Names.of(service));
+        describe(service.getSpec().getAnnotations());
         if (change.before() instanceof Service old && change.after() != null) {
             recordIfChanged("replicas", replicas(old.getSpec()), replicas(service.getSpec()));
             recordIfChanged("image", image(old.getSpec()), image(service.getSpec()));
@@ -157,6 +165,7 @@ final class EventMapper {
 
     private void task(Task task) {
         setName(TaskNames.full(task));
+        stack = Stacks.nameOf(task.getServiceAnnotations());
         attributes.put("service", task.getServiceAnnotations().getName());
         if (!task.getNodeId().isEmpty()) {
             attributes.put("node", task.getNodeId());

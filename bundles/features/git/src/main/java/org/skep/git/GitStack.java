@@ -25,6 +25,7 @@ record GitStack(String name, Source source, SwarmView view) {
 
     static List<GitStack> all(SwarmView view) {
         return view.resources(Source.TYPE).stream()
+                .filter(source -> view.scope().includes(source.name()))
                 .map(source -> new GitStack(source.name(), source.value(), view))
                 .toList();
     }
@@ -32,6 +33,7 @@ record GitStack(String name, Source source, SwarmView view) {
     /** Returns the stack, unless the stack is being removed. */
     static Optional<GitStack> find(SwarmView view, String name) {
         return view.get(Source.TYPE, name)
+                .filter(source -> view.scope().includes(name))
                 .map(source -> new GitStack(name, source, view))
                 .filter(stack -> !stack.has(SyncState.REMOVE_REQUEST));
     }

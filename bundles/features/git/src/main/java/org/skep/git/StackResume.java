@@ -11,6 +11,7 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.swarm.Swarm;
 import org.skep.git.SyncState.Request;
 import picocli.CommandLine.Command;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack resume")
 @Requires(Role.OPERATOR)
+@StackScoped
 @Command(name = "resume", description = "Deploy new commits of a suspended stack again")
 public final class StackResume implements ShellCommand {
 

@@ -10,6 +10,7 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.swarm.Swarm;
 import org.skep.git.SyncState.Request;
 import picocli.CommandLine.Command;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack suspend")
 @Requires(Role.OPERATOR)
+@StackScoped
 @Command(name = "suspend", description = "Stop deploying new commits of a stack, and cancel a running build")
 public final class StackSuspend implements ShellCommand {
 

@@ -14,6 +14,7 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.command.StillRunning;
 import org.skep.api.swarm.RunInfo;
 import org.skep.api.swarm.Swarm;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service run")
 @Requires(Role.OPERATOR)
+@StackScoped
 @Command(name = "run", description = "Start a run of a scheduled or on-demand job now")
 public final class ServiceRun implements ShellCommand {
 

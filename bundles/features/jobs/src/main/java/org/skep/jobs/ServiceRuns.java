@@ -18,6 +18,7 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.swarm.RunInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service runs")
 @Requires(Role.VIEWER)
+@StackScoped
 @Command(name = "runs", description = "List the recent runs of a scheduled or on-demand job, newest first")
 public final class ServiceRuns implements ShellCommand {
 

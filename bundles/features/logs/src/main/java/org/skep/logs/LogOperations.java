@@ -21,6 +21,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Logs;
 import org.skep.control.server.ManagerStore;
+import org.skep.control.server.authz.StackView;
 import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.TaskOperations;
 import org.skep.control.server.stack.StackMembers;
@@ -190,7 +191,9 @@ public final class LogOperations {
                 selector.setRemovedReference(reference);
             }
             LogSelector removed = selector.build();
+            // The stack of a removed service is unknown here, so a limited user can read its logs only by stack.
             if (includeArchive
+                    && StackView.scopeOf(view).includes(removed.getRemovedStack())
                     && e.code().equals(ErrorCodes.NOT_FOUND)
                     && reference.length() <= MAX_REFERENCE_LENGTH
                     && RemovedLogs.areSelectedBy(removed)) {

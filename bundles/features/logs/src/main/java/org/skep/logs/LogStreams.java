@@ -1,5 +1,6 @@
 package org.skep.logs;
 
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Instant;
 import java.util.List;
@@ -47,8 +48,10 @@ public final class LogStreams implements ControlMethods {
 
     private void start(ReadLogsRequest request, ServerCallStreamObserver<ReadLogsMessage> responses) {
         LogBatcher lines = new LogBatcher(responses);
-        Thread reader =
-                new Thread(() -> read(request, responses, lines), "skep-logs-" + threadCounter.incrementAndGet());
+        // The context identifies the calling user.
+        Thread reader = new Thread(
+                Context.current().fork().wrap(() -> read(request, responses, lines)),
+                "skep-logs-" + threadCounter.incrementAndGet());
         reader.setDaemon(true);
         responses.setOnCancelHandler(reader::interrupt);
         responses.setOnReadyHandler(lines::ready);

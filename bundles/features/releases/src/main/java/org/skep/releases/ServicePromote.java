@@ -13,6 +13,7 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service promote")
 @Requires(Role.OPERATOR)
+@StackScoped
 @Command(name = "promote", description = "Continue an update beyond its canaries")
 public final class ServicePromote implements ShellCommand {
     @Parameters(paramLabel = "SERVICE", description = "Service name or ID")

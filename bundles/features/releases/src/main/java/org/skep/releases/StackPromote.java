@@ -13,6 +13,7 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack promote")
 @Requires(Role.OPERATOR)
+@StackScoped
 @Command(name = "promote", description = "Promote all canaries of a stack")
 public final class StackPromote implements ShellCommand {
     @Parameters(paramLabel = "STACK", description = "Name of the stack")

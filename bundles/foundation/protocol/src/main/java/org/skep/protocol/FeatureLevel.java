@@ -45,6 +45,9 @@ public final class FeatureLevel {
     /** The first level that has canaries, checks of updates, and results of stack releases. */
     public static final int RELEASES = 3;
 
+    /** The first level that has users who are limited to stacks. */
+    public static final int LIMITED_USERS = 3;
+
     private FeatureLevel() {}
 
     /** Returns the lowest level of the managers among these nodes, but at most {@link #KNOWN}. */

@@ -104,6 +104,8 @@ public final class Revisions {
      */
     public static List<Revision> of(View view, String ownerKey) {
         return view.revisions().withIdPrefix(ownerKey + ".").stream()
+                // The prefix of the stack "a" also matches the revisions of the stack "a.b".
+                .filter(revision -> revision.getId().equals(id(ownerKey, revision.getNumber())))
                 .sorted(Comparator.comparingLong(Revision::getNumber).reversed())
                 .map(Revisions::withOriginalDate)
                 .toList();

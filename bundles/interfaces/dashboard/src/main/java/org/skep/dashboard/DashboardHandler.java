@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -19,11 +20,14 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
+import org.skep.api.command.StackScope;
 import org.skep.api.monitor.History;
 import org.skep.control.Control;
 import org.skep.control.access.Permission;
+import org.skep.control.access.Principal;
 import org.skep.dashboard.snapshot.ClusterSnapshot;
 import org.skep.http.Exchange;
+import org.skep.protocol.Names;
 import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.users.FileUsers;
 import org.skep.shell.users.NodeUsers;
@@ -114,32 +118,61 @@ public final class DashboardHandler {
     }
 
     private void handleAuthenticated(Exchange exchange, List<String> path, DashboardUser viewer) throws IOException {
+        StackScope scope = users.scopeOf(viewer.name());
         switch (path.get(0)) {
-            case "live" -> streamState(exchange, viewer);
+            case "live" -> streamState(exchange, viewer, scope);
             case "logs" ->
-                new LogStreamHandler(control.logs()).send(exchange, () -> hasPermission(exchange, Permission.READ));
-            case "panels" ->
-                respondJson(
-                        exchange,
-                        panels.toJson(location(exchange), History.parseRange(parameter(exchange, "range", "1h"))));
+                new LogStreamHandler(scope.isLimited() ? readAs(viewer, control::logs) : control.logs())
+                        .send(exchange, () -> hasPermission(exchange, Permission.READ) && hasScope(viewer, scope));
+            case "panels" -> respondJson(exchange, sections(exchange, viewer, scope));
             case "run" -> commands.run(exchange, viewer, location(exchange), readBody(exchange));
-            case "console" -> handleConsole(exchange, path, viewer);
+            case "console" -> handleConsole(exchange, path, viewer, scope);
             default -> respondEmpty(exchange, 204);
         }
+    }
+
+    /** Sections are not filtered by stack, so a limited user gets only the sections of the user's own services. */
+    private Map<String, Object> sections(Exchange exchange, DashboardUser viewer, StackScope scope) {
+        PluginPanels.Location location = location(exchange);
+        Duration range = History.parseRange(parameter(exchange, "range", "1h"));
+        if (!scope.isLimited()) {
+            return panels.toJson(location, range);
+        }
+        boolean ownService = location.page().equals("service")
+                && readAs(viewer, control::services).list().stream()
+                        .anyMatch(service -> Names.of(service).equals(location.subject()));
+        return Map.of(
+                "pages",
+                List.of(),
+                "hasPanels",
+                false,
+                "sections",
+                ownService ? panels.toJson(location, range).get("sections") : List.of());
+    }
+
+    /** Returns a client of the Control API that acts for the user. */
+    private static <T> T readAs(DashboardUser user, Supplier<T> client) {
+        return new Principal(user.name(), user.role()).get(client);
+    }
+
+    /** A stream ends when its user's stacks change. The browser then reconnects. */
+    private boolean hasScope(DashboardUser user, StackScope scope) {
+        return users.scopeOf(user.name()).equals(scope);
     }
 
     /**
      * {@code /console} opens a console, {@code /console/ID} sends input to the console, and {@code /console/ID/size}
      * resizes the console.
      */
-    private void handleConsole(Exchange exchange, List<String> path, DashboardUser viewer) throws IOException {
+    private void handleConsole(Exchange exchange, List<String> path, DashboardUser viewer, StackScope scope)
+            throws IOException {
         if (path.size() == 1) {
             consoles.open(
                     exchange,
                     viewer,
                     findSessionId(exchange).orElse(""),
                     readBody(exchange),
-                    () -> hasPermission(exchange, Permission.EXEC));
+                    () -> hasPermission(exchange, Permission.EXEC) && hasScope(viewer, scope));
             return;
         }
         if (path.size() == 2) {
@@ -235,14 +268,14 @@ public final class DashboardHandler {
     }
 
     /** Streams the full state and then deltas, until the browser disconnects or the session ends. */
-    private void streamState(Exchange exchange, DashboardUser viewer) throws IOException {
-        try (StateBroadcaster.Subscription subscription = broadcaster.subscribe();
+    private void streamState(Exchange exchange, DashboardUser viewer, StackScope scope) throws IOException {
+        try (StateBroadcaster.Subscription subscription = broadcaster.subscribe(viewer.name(), scope);
                 OutputStream out = exchange.stream(200, SseWriter.HEADERS)) {
             SseWriter events = new SseWriter(out);
             ClusterSnapshot sent = ClusterSnapshot.EMPTY;
             ClusterSnapshot latest = ClusterSnapshot.EMPTY;
             // Each lookup renews the session, so a user with an open dashboard stays signed in.
-            while (!exchange.abandoned() && findUser(exchange).isPresent()) {
+            while (!exchange.abandoned() && findUser(exchange).isPresent() && hasScope(viewer, scope)) {
                 latest = subscription.awaitNext(latest, HEARTBEAT_INTERVAL);
                 String role = viewer.role().get().name().toLowerCase(Locale.ROOT);
                 ClusterSnapshot current = latest == ClusterSnapshot.EMPTY

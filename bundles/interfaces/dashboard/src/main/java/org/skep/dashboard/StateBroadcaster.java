@@ -1,28 +1,40 @@
 package org.skep.dashboard;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.api.command.Role;
+import org.skep.api.command.StackScope;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
+import org.skep.control.access.Principal;
 import org.skep.dashboard.snapshot.ClusterSnapshot;
 
 /**
  * Distributes cluster snapshots to all open dashboards. They share one poller, which runs only while there are
- * subscribers.
+ * subscribers. A user who is limited to stacks has a separate poller, which reads the swarm as that user.
  */
 @Component(service = StateBroadcaster.class)
 public final class StateBroadcaster {
 
     private final Control control;
     private final Swarm swarm;
-    private Optional<StatePoller> poller = Optional.empty();
-    private int subscribers;
+    private final Map<Audience, Feed> feeds = new HashMap<>();
     private boolean deactivated;
-    private ClusterSnapshot latest = ClusterSnapshot.EMPTY;
+
+    /** @param user empty for all users who are not limited */
+    private record Audience(Optional<String> user, StackScope scope) {}
+
+    private static final class Feed {
+        private StatePoller poller;
+        private int subscribers;
+        private ClusterSnapshot latest = ClusterSnapshot.EMPTY;
+    }
 
     @Activate
     public StateBroadcaster(@Reference Control control, @Reference Swarm swarm) {
@@ -31,22 +43,28 @@ public final class StateBroadcaster {
     }
 
     /** Adds a subscriber until the returned subscription is closed. */
-    synchronized Subscription subscribe() {
-        if (subscribers++ == 0) {
-            latest = ClusterSnapshot.EMPTY;
-            poller = Optional.of(new StatePoller(control, swarm, this::publish));
+    synchronized Subscription subscribe(String user, StackScope scope) {
+        Audience audience = new Audience(Optional.of(user).filter(name -> scope.isLimited()), scope);
+        Feed feed = feeds.computeIfAbsent(audience, key -> new Feed());
+        if (feed.subscribers++ == 0) {
+            feed.poller = new StatePoller(
+                    control,
+                    swarm,
+                    audience.user().map(name -> new Principal(name, () -> Role.VIEWER)),
+                    snapshot -> publish(feed, snapshot));
         }
-        return new Subscription();
+        return new Subscription(audience, feed);
     }
 
-    private synchronized void publish(ClusterSnapshot snapshot) {
-        latest = snapshot;
+    private synchronized void publish(Feed feed, ClusterSnapshot snapshot) {
+        feed.latest = snapshot;
         notifyAll();
     }
 
-    private synchronized void unsubscribe() {
-        if (--subscribers == 0) {
-            stopPoller();
+    private synchronized void unsubscribe(Audience audience, Feed feed) {
+        if (--feed.subscribers == 0) {
+            feed.poller.close();
+            feeds.remove(audience);
         }
     }
 
@@ -55,16 +73,19 @@ public final class StateBroadcaster {
     synchronized void deactivate() {
         deactivated = true;
         notifyAll();
-        stopPoller();
-    }
-
-    private synchronized void stopPoller() {
-        poller.ifPresent(StatePoller::close);
-        poller = Optional.empty();
+        feeds.values().forEach(feed -> feed.poller.close());
     }
 
     /** The subscription of one browser tab. */
     final class Subscription implements AutoCloseable {
+
+        private final Audience audience;
+        private final Feed feed;
+
+        private Subscription(Audience audience, Feed feed) {
+            this.audience = audience;
+            this.feed = feed;
+        }
 
         /**
          * Waits for a snapshot newer than {@code previous}. Intermediate snapshots are skipped.
@@ -75,20 +96,20 @@ public final class StateBroadcaster {
             long deadline = System.nanoTime() + timeout.toNanos();
             synchronized (StateBroadcaster.this) {
                 for (long remainingMillis = timeout.toMillis();
-                        latest == previous && remainingMillis > 0 && !deactivated; ) {
+                        feed.latest == previous && remainingMillis > 0 && !deactivated; ) {
                     StateBroadcaster.this.wait(remainingMillis);
                     remainingMillis = (deadline - System.nanoTime()) / 1_000_000;
                 }
                 if (deactivated) {
                     throw new InterruptedException("the state broadcaster was deactivated");
                 }
-                return latest;
+                return feed.latest;
             }
         }
 
         @Override
         public void close() {
-            unsubscribe();
+            unsubscribe(audience, feed);
         }
     }
 }

@@ -10,6 +10,7 @@ import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.control.Events.Event;
 import org.skep.control.Swarm;
+import org.skep.control.access.Principal;
 import org.skep.dashboard.snapshot.ClusterSnapshot;
 import org.skep.dashboard.snapshot.EventView;
 import org.skep.dashboard.snapshot.SnapshotBuilder;
@@ -35,25 +36,35 @@ final class StatePoller {
     private final Control control;
     private final Swarm swarm;
     private final Consumer<ClusterSnapshot> publish;
-    private final Thread pollThread = newThread("skep-dashboard-poller", this::poll);
-    private final Thread eventThread = newThread("skep-dashboard-events", this::followEvents);
+    private final Thread pollThread;
+    private final Thread eventThread;
     private final TreeMap<Long, Event> events = new TreeMap<>();
     private long lastEventNumber;
     private boolean changed;
 
-    StatePoller(Control control, Swarm swarm, Consumer<ClusterSnapshot> publish) {
+    /** @param user the user for whom the poller reads; empty to read all stacks */
+    StatePoller(Control control, Swarm swarm, Optional<Principal> user, Consumer<ClusterSnapshot> publish) {
         this.control = control;
         this.swarm = swarm;
         this.publish = publish;
+        pollThread = newThread("skep-dashboard-poller", user, this::poll);
+        eventThread = newThread("skep-dashboard-events", user, this::followEvents);
         pollThread.start();
         eventThread.start();
     }
 
-    private static Thread newThread(String name, InterruptibleTask task) {
+    private static Thread newThread(String name, Optional<Principal> user, InterruptibleTask task) {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        task.run();
+                        if (user.isPresent()) {
+                            user.get().<Void, RuntimeException>run(() -> {
+                                task.run();
+                                return null;
+                            });
+                        } else {
+                            task.run();
+                        }
                     } catch (InterruptedException e) {
                         LOG.trace("Thread {} stopped", name);
                     }

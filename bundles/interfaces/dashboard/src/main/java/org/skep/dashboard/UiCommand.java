@@ -12,6 +12,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.monitor.DashboardRoute;
 import org.skep.api.node.Endpoint;
 import org.skep.control.access.Needs;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Command;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("ui")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "ui", description = "Print a single-use sign-in URL for the dashboard, valid for one minute")
 public final class UiCommand implements ShellCommand {
 

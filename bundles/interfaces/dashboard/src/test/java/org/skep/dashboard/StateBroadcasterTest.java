@@ -15,6 +15,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.skep.api.command.StackScope;
 import org.skep.control.Control;
 import org.skep.control.Events.Event;
 import org.skep.control.Nodes;
@@ -117,8 +118,8 @@ class StateBroadcasterTest {
 
     @Test
     void sharesOnePollerAndStopsItWithoutSubscribers() throws InterruptedException {
-        StateBroadcaster.Subscription one = broadcaster.subscribe();
-        StateBroadcaster.Subscription other = broadcaster.subscribe();
+        StateBroadcaster.Subscription one = broadcaster.subscribe("ann", StackScope.ALL);
+        StateBroadcaster.Subscription other = broadcaster.subscribe("ann", StackScope.ALL);
         ClusterSnapshot first = one.awaitNext(ClusterSnapshot.EMPTY, TIMEOUT);
         assertThat(first.section("nodes")).isEmpty();
         assertThat(first.section("swarm"))

@@ -9,6 +9,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
+import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
 import org.skep.http.Exchange;
@@ -51,6 +52,10 @@ public final class MetricsHandler implements HttpHandler {
     public void handle(Exchange exchange) throws IOException {
         if (!exchange.method().equals("GET") && !exchange.method().equals("HEAD")) {
             throw SkepException.user("INVALID_ARGUMENT", "the /metrics endpoint is read-only", "use GET");
+        }
+        StackScope scope = control.scopeOf(exchange.caller().user());
+        if (scope.isLimited()) {
+            throw scope.forbidden("read the metrics");
         }
         exchange.answer(200, Map.of("Content-Type", CONTENT_TYPE), render().getBytes(StandardCharsets.UTF_8));
     }

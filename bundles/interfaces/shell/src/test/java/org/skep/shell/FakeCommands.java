@@ -79,6 +79,11 @@ public final class FakeCommands implements CommandProvider {
     private record Entry(List<String> names, Role role, Supplier<Object> factory, CommandProvider commands)
             implements CommandEntry {
         @Override
+        public boolean stackScoped() {
+            return false;
+        }
+
+        @Override
         public Lease open() {
             return new Lease(new CommandModel(name(), factory.get(), commands::candidates), () -> {});
         }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
+import org.skep.api.command.StackScope;
 import org.skep.shell.audit.AuditEvent;
 import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.run.Shell;
@@ -22,7 +23,7 @@ public final class TestSession {
 
     public final FakeCommands commands = new FakeCommands();
     public final List<AuditEvent> auditEvents = new ArrayList<>();
-    public final Shell shell = new Shell(commands, auditEvents::add, new ResponseBudget());
+    public final Shell shell = new Shell(commands, auditEvents::add, new ResponseBudget(), name -> StackScope.ALL);
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private Role role = Role.ADMIN;

@@ -1,5 +1,7 @@
 package org.skep.control;
 
+import org.skep.api.command.StackScope;
+import org.skep.control.access.Principal;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.Secret;
@@ -76,6 +78,14 @@ public interface Control {
 
     /** Returns the host access checks. Unlike the other operations, these checks also work on workers. */
     HostAccessGuard hostAccess();
+
+    /** Returns the stacks to which a user is limited, according to this node. Also works on workers. */
+    StackScope scopeOf(String user);
+
+    /** Returns the stacks of the thread's principal. */
+    default StackScope scope() {
+        return Principal.current().map(caller -> scopeOf(caller.user())).orElse(StackScope.ALL);
+    }
 
     /**
      * Returns a fingerprint of this manager's own copy of the state, without contacting other managers. Managers whose

@@ -38,13 +38,18 @@ public interface Events {
      * @param action {@code create}, {@code update} or {@code remove}; on the leader, tasks also have {@code exec_start}
      *     and {@code exec_end}
      * @param attributes {@code name} and the changed values, such as {@code state.old} and {@code state.new}
+     * @param stack the stack of the object, which decides who may see the event; empty if the object has none
      */
-    record Event(Instant time, String type, String action, String id, Map<String, String> attributes) {
+    record Event(Instant time, String type, String action, String id, Map<String, String> attributes, String stack) {
         public static final List<String> TYPES =
                 List.of("node", "service", "network", "config", "secret", "volume", "task", "plugin");
 
         public Event {
             attributes = Map.copyOf(attributes);
+        }
+
+        public Event(Instant time, String type, String action, String id, Map<String, String> attributes) {
+            this(time, type, action, id, attributes, "");
         }
     }
 }

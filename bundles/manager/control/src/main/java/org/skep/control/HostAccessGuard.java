@@ -1,5 +1,6 @@
 package org.skep.control;
 
+import org.skep.api.runtime.SwarmImageName;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Task;
 
@@ -14,7 +15,14 @@ public interface HostAccessGuard {
 
     void createNetwork(String name, String driver);
 
+    /** @param name the stack, for a build of a stack */
     void buildImage(String name);
+
+    /** Checks that a build of the caller may read the image. */
+    void readImage(String image);
+
+    /** Checks that a build of the caller may store an image under the name. */
+    void storeImage(SwarmImageName image);
 
     /** Checks that the caller may run a command in the task or copy files into the task. */
     void modifyTask(Task task);

@@ -4,6 +4,7 @@ import static org.skep.control.LeaderStub.reference;
 
 import java.util.List;
 import java.util.OptionalLong;
+import org.skep.protocol.Annotations;
 import org.skep.protocol.control.DeployStackRequest;
 import org.skep.protocol.control.RollbackStackRequest;
 import org.skep.protocol.control.StackChangeList;
@@ -27,6 +28,11 @@ public record Stacks(LeaderStub api) {
 
     /** The label of a service that runs a one-off command. Such a service is not part of the stack's specification. */
     public static final String ONE_OFF_LABEL = "com.docker.compose.oneoff";
+
+    /** Returns the name of an object's stack; empty if the object belongs to no stack. */
+    public static String nameOf(Annotations object) {
+        return object.getLabelsOrDefault(LABEL, "");
+    }
 
     /**
      * Creates or updates the objects of a stack. An unchanged specification has no effect. Existing volumes are not

@@ -15,6 +15,7 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.monitor.Unit;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Mixin;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"route ls", "route list"})
 @Requires(Role.VIEWER)
+@StackScoped
 @Command(name = "ls", description = "List HTTP routes, with their traffic of the last minute")
 public final class RouteLs implements ShellCommand {
 
@@ -74,7 +76,11 @@ public final class RouteLs implements ShellCommand {
                         "P95",
                         route -> Unit.SECONDS.format(sum.apply(route).counts().p95Seconds())),
                 Column.of("STATUS", "Status", RouteStatus::status));
-        return Outcome.table(columns, RouteStatus.all(view, probe), options);
+        List<RouteStatus> routes = RouteStatus.all(view, probe).stream()
+                .filter(route -> !view.scope().isLimited()
+                        || view.service(route.service()).isPresent())
+                .toList();
+        return Outcome.table(columns, routes, options);
     }
 
     /** The list also works if the leader is of an older version. */

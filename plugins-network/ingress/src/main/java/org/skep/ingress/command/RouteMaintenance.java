@@ -12,11 +12,12 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
+import org.skep.ingress.route.LimitedRoutes;
 import org.skep.ingress.route.Maintenance;
 import org.skep.ingress.route.OlderNodes;
-import org.skep.ingress.route.Site;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("route maintenance")
 @Requires(Role.OPERATOR)
+@StackScoped
 @Command(name = "maintenance", description = "Respond with a maintenance page instead of using the tasks")
 public final class RouteMaintenance implements ShellCommand {
 
@@ -63,7 +65,7 @@ public final class RouteMaintenance implements ShellCommand {
     }
 
     private void change(SwarmTransaction tx, String target) {
-        if (!Maintenance.targetsOf(Site.stored(tx)).contains(target)) {
+        if (!LimitedRoutes.targets(tx).contains(target)) {
             throw RouteTargets.notFound(target);
         }
         String host = target.split("/", 2)[0];

@@ -10,8 +10,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Candidates;
 import org.skep.api.swarm.Swarm;
 import org.skep.ingress.monitor.LocalViews;
-import org.skep.ingress.route.Maintenance;
-import org.skep.ingress.route.Site;
+import org.skep.ingress.route.LimitedRoutes;
 import org.skep.ingress.text.Texts;
 
 /** Completes the host names and routes of the swarm. */
@@ -40,7 +39,7 @@ public final class RouteTargets extends Candidates {
     @Override
     protected List<String> values() {
         return LocalViews.of(swarm).stream()
-                .flatMap(view -> Maintenance.targetsOf(Site.stored(view)).stream())
+                .flatMap(view -> LimitedRoutes.targets(view).stream())
                 .sorted()
                 .toList();
     }

@@ -21,11 +21,13 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.monitor.History;
 import org.skep.api.monitor.SeriesKey;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.text.Durations;
+import org.skep.ingress.route.LimitedRoutes;
 import org.skep.ingress.route.Site;
 import org.skep.ingress.status.TrafficHistory;
 import picocli.CommandLine.Command;
@@ -36,6 +38,7 @@ import picocli.CommandLine.Option;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("route top")
 @Requires(Role.VIEWER)
+@StackScoped
 @Command(
         name = "top",
         description = {"Display the recent traffic of HTTP routes", "Failing routes come first."})
@@ -89,6 +92,7 @@ public final class RouteTop implements ShellCommand {
         Instant now = swarm.now();
         List<Row> rows = Site.stored(view).stream()
                 .flatMap(site -> site.bindings().stream())
+                .filter(binding -> LimitedRoutes.isVisible(binding, view))
                 .map(binding -> {
                     TrafficHistory series =
                             TrafficHistory.ofRoute(binding.route().address());

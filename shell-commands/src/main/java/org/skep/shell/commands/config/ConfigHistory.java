@@ -10,6 +10,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("config history")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "history", description = "List the versions of a config, newest first")
 public final class ConfigHistory implements ShellCommand {
 

@@ -10,6 +10,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("config update")
 @Needs(Permission.MANAGE_SECRETS)
+@StackScoped
 @Command(name = "update", description = "Update a config and the services that use it")
 public final class ConfigUpdate implements ShellCommand {
 

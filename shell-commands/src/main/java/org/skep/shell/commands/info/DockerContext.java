@@ -13,6 +13,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.file.IoReasons;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.access.Needs;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Command;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("context")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "context", description = "Print the command that adds this node as a Docker CLI context")
 public final class DockerContext implements ShellCommand {
 

@@ -20,6 +20,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.Events;
 import org.skep.control.access.Needs;
@@ -38,6 +39,7 @@ import picocli.CommandLine.Option;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("events")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "events", description = "Get real time events from the swarm")
 public final class SwarmEvents implements ShellCommand {
 

@@ -10,6 +10,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Swarm;
 import org.skep.control.access.Needs;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Mixin;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"version", "compose version"})
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "version", description = "Show version information")
 public final class VersionInfo implements ShellCommand {
 

@@ -9,6 +9,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service logs")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "logs", description = "Fetch the logs of a service or task")
 public final class ServiceLogs implements ShellCommand {
 

@@ -13,6 +13,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.stack.StackSource;
 import org.skep.control.Control;
 import org.skep.control.Logs;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack logs")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "logs", description = "Fetch the logs of all services in a stack")
 public final class StackLogs implements ShellCommand {
 
@@ -67,7 +69,7 @@ public final class StackLogs implements ShellCommand {
 
     private Outcome printDeployLog(Session session) throws InterruptedException {
         for (StackSource source : sources) {
-            if (source.printDeployLog(stack, flags.follow(), session)) {
+            if (control.scope().includes(stack) && source.printDeployLog(stack, flags.follow(), session)) {
                 return Outcome.done();
             }
         }

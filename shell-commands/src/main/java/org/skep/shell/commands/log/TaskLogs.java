@@ -11,6 +11,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("task logs")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "logs", description = "Fetch the logs of a task")
 public final class TaskLogs implements ShellCommand {
 

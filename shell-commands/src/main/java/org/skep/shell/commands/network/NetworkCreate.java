@@ -11,6 +11,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.control.Control;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Spec;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("network create")
 @Needs(Permission.MANAGE_NETWORKS)
+@StackScoped
 @Command(name = "create", description = "Create a network")
 public final class NetworkCreate implements ShellCommand {
 

@@ -16,6 +16,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Mixin;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"network ls", "network list"})
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "ls", description = "List networks")
 public final class NetworkLs implements ShellCommand {
 

@@ -14,6 +14,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
 import org.skep.control.access.Needs;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Mixin;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"node ls", "node list"})
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "ls", description = "List nodes in the swarm")
 public final class NodeLs implements ShellCommand {
 

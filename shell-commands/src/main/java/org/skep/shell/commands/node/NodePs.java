@@ -10,6 +10,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("node ps")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "ps", description = "List tasks running on one or more nodes")
 public final class NodePs implements ShellCommand {
 

@@ -10,6 +10,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Spec;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("secret create")
 @Needs(Permission.MANAGE_SECRETS)
+@StackScoped
 @Command(name = "create", description = "Create a secret from a file or STDIN")
 public final class SecretCreate implements ShellCommand {
 

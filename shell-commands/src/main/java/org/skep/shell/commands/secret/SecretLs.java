@@ -9,6 +9,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Mixin;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"secret ls", "secret list"})
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "ls", description = "List secrets")
 public final class SecretLs implements ShellCommand {
 

@@ -10,6 +10,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("secret rollback")
 @Needs(Permission.MANAGE_SECRETS)
+@StackScoped
 @Command(name = "rollback", description = "Roll back a secret to an earlier version")
 public final class SecretRollback implements ShellCommand {
 

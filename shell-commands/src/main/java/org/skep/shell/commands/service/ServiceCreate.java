@@ -11,6 +11,7 @@ import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Spec;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service create")
 @Needs(Permission.MANAGE_SERVICES)
+@StackScoped
 @OptionsFirst
 @Command(name = "create", description = "Create a new service")
 public final class ServiceCreate implements ShellCommand, DynamicFlags {

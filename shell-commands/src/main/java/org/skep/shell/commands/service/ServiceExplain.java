@@ -11,6 +11,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service explain")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "explain", description = "Explain the placement and state of the tasks of services")
 public final class ServiceExplain implements ShellCommand {
 

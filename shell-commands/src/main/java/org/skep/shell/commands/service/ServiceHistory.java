@@ -14,6 +14,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service history")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "history", description = "List the revisions of a service, newest first")
 public final class ServiceHistory implements ShellCommand {
 

@@ -9,6 +9,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"service rm", "service remove"})
 @Needs(Permission.MANAGE_SERVICES)
+@StackScoped
 @Command(name = "rm", description = "Remove one or more services")
 public final class ServiceRm implements ShellCommand {
 

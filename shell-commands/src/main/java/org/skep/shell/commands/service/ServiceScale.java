@@ -14,6 +14,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Spec;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service scale")
 @Needs(Permission.MANAGE_SERVICES)
+@StackScoped
 @Command(name = "scale", description = "Scale one or multiple replicated services")
 public final class ServiceScale implements ShellCommand {
 

@@ -10,6 +10,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Spec;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service update")
 @Needs(Permission.MANAGE_SERVICES)
+@StackScoped
 @Command(name = "update", description = "Update a service")
 public final class ServiceUpdate implements ShellCommand, DynamicFlags {
 

@@ -82,6 +82,7 @@ public final class ShellStackDeployer implements StackDeployer {
     public void authorize(StackUser user, String stack, List<String> secrets) throws InterruptedException {
         Principal principal = new Principal(user.name(), () -> role(user));
         principal.require(Permission.MANAGE_SERVICES, () -> "deploying stack " + stack);
+        control.scopeOf(user.name()).require(stack);
         principal.<Void, RuntimeException>run(() -> {
             secrets.forEach(control.secrets()::get);
             return null;

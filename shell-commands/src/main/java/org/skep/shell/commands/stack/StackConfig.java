@@ -6,6 +6,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.compose.reader.ComposeReader.Joined;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack config")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "config", description = "Output the final config file, after doing merges and interpolations")
 public final class StackConfig implements ShellCommand {
 

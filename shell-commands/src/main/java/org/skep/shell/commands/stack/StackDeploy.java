@@ -18,6 +18,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.stack.StackSource;
 import org.skep.compose.ArchivedFiles;
 import org.skep.compose.ExtractedProject;
@@ -48,6 +49,7 @@ import picocli.CommandLine.Spec;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"stack deploy", "stack up"})
 @Needs(Permission.MANAGE_SERVICES)
+@StackScoped
 @Command(name = "deploy", description = "Deploy a new stack or update an existing stack")
 public final class StackDeploy implements ShellCommand, DynamicFlags {
 
@@ -148,6 +150,8 @@ public final class StackDeploy implements ShellCommand, DynamicFlags {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
+        // A source stores the request without the leader's check of the stack.
+        control.scope().require(stack);
         Optional<Outcome> delegated = sourceFlags.deploy(stack, directory, waitOptions, session);
         return delegated.isPresent() ? delegated.get() : deployFiles(session);
     }

@@ -11,6 +11,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.compose.Project;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Parameters;
 @CommandName("stack diff")
 // Requires more than read access, because a user could guess a secret's content by diffing candidate values against it.
 @Needs(Permission.MANAGE_SERVICES)
+@StackScoped
 @Command(name = "diff", description = "Show what a deploy would create, change, restart and remove")
 public final class StackDiff implements ShellCommand {
 

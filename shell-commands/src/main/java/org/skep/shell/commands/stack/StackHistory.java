@@ -15,6 +15,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack history")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "history", description = "List the revisions of a stack, newest first")
 public final class StackHistory implements ShellCommand {
 

@@ -17,6 +17,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.stack.StackSource;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Mixin;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"stack ls", "stack list"})
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "ls", description = "List stacks")
 public final class StackLs implements ShellCommand {
 
@@ -58,7 +60,9 @@ public final class StackLs implements ShellCommand {
                 List.of(Column.of("NAME", "Name", Row::name), Column.of("SERVICES", "Services", Row::services)));
         for (StackSource source : sources) {
             StackSource.Listing listing = source.list(options);
-            listing.stacks().forEach(name -> serviceCountsByStack.putIfAbsent(name, 0L));
+            listing.stacks().stream()
+                    .filter(control.scope()::includes)
+                    .forEach(name -> serviceCountsByStack.putIfAbsent(name, 0L));
             // The table has Docker's columns as long as the source is unused.
             listing.columns()
                     .forEach(column -> columns.add(new Column<>(

@@ -12,6 +12,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
 import org.skep.control.access.Needs;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack ps")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "ps", description = "List the tasks in the stack")
 public final class StackPs implements ShellCommand {
 

@@ -15,6 +15,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.stack.StackSource;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"stack rm", "stack remove", "stack down"})
 @Needs(Permission.MANAGE_SERVICES)
+@StackScoped
 @Command(name = "rm", description = "Remove one or more stacks")
 public final class StackRm implements ShellCommand {
 
@@ -67,6 +69,7 @@ public final class StackRm implements ShellCommand {
     public Outcome run(Session session) throws InterruptedException {
         List<StackChange> removed = new ArrayList<>();
         Outcome outcome = Outcome.each(stacks, stack -> {
+            control.scope().require(stack);
             boolean hadSource = removeSource(stack, session);
             List<StackChange> changes = control.leader()
                     .list(leader -> leader.removeStack(LeaderStub.reference(stack)), StackChangeList::getChangesList);

@@ -11,6 +11,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack rollback")
 @Needs(Permission.MANAGE_SERVICES)
+@StackScoped
 @Command(name = "rollback", description = "Roll back a stack, including its secrets and configs")
 public final class StackRollback implements ShellCommand {
 

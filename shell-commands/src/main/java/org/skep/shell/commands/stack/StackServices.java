@@ -10,6 +10,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
 import org.skep.control.access.Needs;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("stack services")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "services", description = "List the services in the stack")
 public final class StackServices implements ShellCommand {
 

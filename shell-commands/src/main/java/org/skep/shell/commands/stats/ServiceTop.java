@@ -14,6 +14,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.api.monitor.History;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("service top")
 @Needs(Permission.READ)
+@StackScoped
 @Command(
         name = "top",
         description = {"Display live resource usage of a service's tasks", "Tasks are sorted by CPU usage."})

@@ -14,6 +14,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("task stats")
 @Needs(Permission.READ)
+@StackScoped
 @Command(
         name = "stats",
         description = {"Display live resource usage of running tasks", "Tasks are sorted by CPU usage."})

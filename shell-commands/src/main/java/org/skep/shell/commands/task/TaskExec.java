@@ -14,6 +14,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.RunsProgram;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("task exec")
 @Needs(Permission.EXEC)
+@StackScoped
 @OptionsFirst
 @RunsProgram
 @Command(name = "exec", description = "Execute a command in a running task")

@@ -9,6 +9,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("task inspect")
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "inspect", description = "Display detailed information on one or more tasks")
 public final class TaskInspect implements ShellCommand {
 

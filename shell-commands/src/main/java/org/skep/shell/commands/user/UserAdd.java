@@ -36,6 +36,12 @@ public final class UserAdd implements ShellCommand {
     @Option(names = "--key", paramLabel = "KEY|FILE|-", description = "Public key, or a file with one key per line")
     private List<String> keys = List.of();
 
+    @Option(
+            names = "--stack",
+            paramLabel = "PATTERN",
+            description = "Limit the user to these stacks, such as shop or 'shop*'; can be repeated")
+    private List<String> stacks = List.of();
+
     @Option(names = "--local", description = "Add the user to this node only, not to the swarm")
     private boolean local;
 
@@ -55,7 +61,7 @@ public final class UserAdd implements ShellCommand {
         List<PublicKeyLine> keyLines = keys.stream()
                 .flatMap(key -> PublicKeyLine.read(List.of(key), session).stream())
                 .toList();
-        users.add(name, role, keyLines, local, session);
+        users.add(name, role, stacks, keyLines, local, session);
         return Outcome.text(name);
     }
 }

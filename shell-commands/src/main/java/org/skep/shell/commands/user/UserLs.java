@@ -29,7 +29,8 @@ public final class UserLs implements ShellCommand {
             Column.of("NAME", "Name", User::name),
             Column.of("ROLE", "Role", user -> RoleConverter.toName(user.role())),
             Column.of("KEYS", "Keys", user -> user.keys().size()),
-            Column.of("SCOPE", "Scope", user -> user.local() ? "local" : "swarm"));
+            Column.of("SCOPE", "Scope", user -> user.local() ? "local" : "swarm"),
+            Column.of("STACKS", "Stacks", user -> String.join(",", user.scope().patterns())));
 
     @Mixin
     private ListOptions options = new ListOptions();

@@ -2,6 +2,7 @@ package org.skep.shell.commands.user;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -16,6 +17,7 @@ import org.skep.control.access.UserRules;
 import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserChangeResult;
+import org.skep.protocol.access.UserLimits;
 import org.skep.shell.users.NodeUsers;
 import org.skep.shell.users.User;
 import org.skep.shell.users.UserKey;
@@ -48,21 +50,29 @@ public final class UserManagement {
         this.swarm = swarm;
     }
 
-    void add(String name, Role role, List<PublicKeyLine> keys, boolean localOnly, Session session) {
+    void add(
+            String name, Role role, List<String> stacks, List<PublicKeyLine> keys, boolean localOnly, Session session) {
         List<UserKey> parsed = keys.stream().map(PublicKeyLine::parse).toList();
         if (allUsers.list().stream().anyMatch(user -> user.name().equals(name))) {
             throw UserRules.exists(name);
         }
         if (localOnly || swarm.membership().state() == Swarm.State.INACTIVE) {
+            if (!stacks.isEmpty()) {
+                throw localUserHasNoStacks(name);
+            }
             addLocal(name, role, keys);
             return;
         }
         // stored() converts a role or a key to its form in the cluster state.
-        SwarmUser.Builder user = SwarmUser.newBuilder().setRole(UserRules.stored(role));
+        SwarmUser.Builder user =
+                SwarmUser.newBuilder().setRole(UserRules.stored(role)).addAllStacks(stacks);
         parsed.forEach(key -> user.addCredentials(key.stored()));
         try {
             change(name, UserChange.newBuilder().setAdd(user), session);
         } catch (SkepException e) {
+            if (!stacks.isEmpty()) {
+                throw e;
+            }
             switch (e.code()) {
                 case ErrorCodes.NOT_A_MANAGER, ErrorCodes.OLDER_MANAGERS -> {
                     addLocal(name, role, keys);
@@ -98,6 +108,27 @@ public final class UserManagement {
                 change(name, UserChange.newBuilder().setSetRole(UserRules.stored(role)), session);
             }
         }
+    }
+
+    /** @param stacks empty to remove the limit */
+    void setStacks(String name, List<String> stacks, Optional<Role> role, Session session) {
+        List<User> users = findByName(name);
+        if (swarmUserOrLocal(users).local()) {
+            throw localUserHasNoStacks(name);
+        }
+        UserLimits.Builder limits = UserLimits.newBuilder().addAllStacks(stacks);
+        role.map(UserRules::stored).ifPresent(limits::setRole);
+        change(name, UserChange.newBuilder().setSetLimits(limits), session);
+        if (users.get(0).local()) {
+            role.ifPresent(changed -> localUsers.setRole(name, changed));
+        }
+    }
+
+    private static SkepException localUserHasNoStacks(String name) {
+        return SkepException.user(
+                "INVALID_ARGUMENT",
+                "cannot limit '" + name + "' to stacks: only a user of the swarm can be limited",
+                "add the user on a manager, without --local");
     }
 
     void remove(String name, boolean localOnly, Session session) {

@@ -1,9 +1,12 @@
 package org.skep.shell.commands.user;
 
+import java.util.List;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Role;
@@ -19,17 +22,25 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("user update")
 @Needs(Permission.MANAGE_USERS)
-@Command(name = "update", description = "Change a user's role")
+@Command(name = "update", description = "Change a user's role or stacks")
 public final class UserUpdate implements ShellCommand {
 
     @Option(
             names = "--role",
-            required = true,
             paramLabel = "ROLE",
             description = "Role: viewer, operator or admin",
             converter = RoleConverter.class,
             completionCandidates = RoleConverter.RoleCandidates.class)
     private Role role;
+
+    @Option(
+            names = "--stack",
+            paramLabel = "PATTERN",
+            description = "Replace the stacks to which the user is limited; can be repeated")
+    private List<String> stacks = List.of();
+
+    @Option(names = "--all-stacks", description = "Remove the user's limit to stacks")
+    private boolean allStacks;
 
     @Parameters(paramLabel = "NAME", description = "User name", completionCandidates = UserNames.class)
     private String name;
@@ -43,7 +54,19 @@ public final class UserUpdate implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        users.setRole(name, role, session);
+        if (allStacks && !stacks.isEmpty()) {
+            throw SkepException.user("INVALID_ARGUMENT", "--stack cannot be combined with --all-stacks", "");
+        }
+        if (allStacks || !stacks.isEmpty()) {
+            users.setStacks(name, stacks, Optional.ofNullable(role), session);
+        } else if (role != null) {
+            users.setRole(name, role, session);
+        } else {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT",
+                    "nothing to change for user '" + name + "'",
+                    "specify --role, --stack or --all-stacks");
+        }
         return Outcome.text(name);
     }
 }

@@ -18,6 +18,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Mixin;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"volume ls", "volume list"})
 @Needs(Permission.READ)
+@StackScoped
 @Command(name = "ls", description = "List volumes")
 public final class VolumeLs implements ShellCommand {
 

@@ -11,6 +11,7 @@ import org.skep.control.access.PluginChangeListener;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.authz.CallAuthorization;
+import org.skep.control.server.authz.StackView;
 import org.skep.control.server.service.CheckedUpdateWriter;
 import org.skep.control.server.service.JobRuns;
 import org.skep.control.server.service.ManagedScaling;
@@ -54,7 +55,7 @@ public record PluginCommitter(ManagerStore store, ServiceWriter services, Plugin
         List<ServiceChange> changes = store.updateWithoutCapacityCheck(tx -> {
             precondition.run();
             new FeatureLevelCheck(tx).requireExtensions();
-            checkVersions(tx, transaction);
+            checkVersions(StackView.visiblePart(tx), transaction);
             Capacity before = tx.capacity();
             writeResources(tx, transaction);
             writeEvents(tx, transaction);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.skep.api.command.StackScope;
 import org.skep.api.swarm.BackupInfo;
 import org.skep.api.swarm.ManagerHealth;
 import org.skep.api.swarm.NodeInfo;
@@ -17,6 +18,7 @@ import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Setting;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.TaskInfo;
+import org.skep.control.server.authz.StackView;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.protocol.Cluster;
@@ -48,6 +50,11 @@ class PluginView implements SwarmView {
     @Override
     public String id() {
         return view.cluster().map(Cluster::getId).orElse("");
+    }
+
+    @Override
+    public StackScope scope() {
+        return StackView.scopeOf(view);
     }
 
     @Override

@@ -5,6 +5,7 @@ import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
+import org.skep.control.server.authz.StackView;
 import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.extension.PluginTransaction;
 import org.skep.store.View;
@@ -20,6 +21,7 @@ public record RemoteLeaderAccess(ManagerStore store, Control control) implements
                 .call(leader -> leader.getStateIndex(ListRequest.getDefaultInstance()))
                 .getIndex();
         return store.awaitIndex(index)
+                .map(view -> StackView.of(view, control.scope()))
                 .orElseThrow(() -> SkepException.state(
                         ErrorCodes.NO_LEADER,
                         "this manager has not caught up with the leader",
@@ -29,7 +31,7 @@ public record RemoteLeaderAccess(ManagerStore store, Control control) implements
     @Override
     public View localView() {
         control.requireManager();
-        return store.localView();
+        return StackView.of(store.localView(), control.scope());
     }
 
     @Override

@@ -25,6 +25,15 @@ public interface ServiceExtension {
     default void validate(ServiceDefinition service, List<ServiceDefinition> others) {}
 
     /**
+     * Checks that a user who is limited to stacks does not reach other stacks through an option. Called on the leader
+     * before {@link #validate}, and also for rollbacks. Such a user cannot change an option while its plug-in is
+     * stopped.
+     *
+     * @throws org.skep.api.SkepException to reject the change
+     */
+    default void authorize(LimitedChange change) {}
+
+    /**
      * Returns the TCP ports of the service's tasks that must be reachable from all nodes because of an option. Skep
      * attaches such tasks to the ingress network, and replaces tasks that lack a port. The result must depend only on the
      * option's value. Called on the leader, after {@link #validate}, and stored with the service.

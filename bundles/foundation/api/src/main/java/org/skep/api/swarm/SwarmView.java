@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
+import org.skep.api.command.StackScope;
 
 /** An immutable snapshot of the swarm, with the resources and settings of one plug-in. */
 @ProviderType
@@ -11,6 +12,13 @@ public interface SwarmView {
 
     /** Returns the ID of the swarm. */
     String id();
+
+    /**
+     * Returns the stacks of the user whose command reads the view. The view omits the services, tasks, secrets and
+     * volumes of other stacks, but has all resources of the plug-in. The views of controllers and watches are not
+     * limited.
+     */
+    StackScope scope();
 
     /** Returns all services, sorted by name. */
     List<ServiceInfo> services();

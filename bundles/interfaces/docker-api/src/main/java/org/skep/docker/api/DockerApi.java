@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.ErrorCodes;
 import org.skep.api.ErrorKind;
 import org.skep.api.SkepException;
+import org.skep.api.command.StackScope;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.ImagePusher;
@@ -27,6 +28,7 @@ import org.skep.docker.api.http.DefaultHeadersExchange;
 import org.skep.docker.api.http.DisconnectWatcher;
 import org.skep.docker.api.http.EngineAccess;
 import org.skep.docker.api.http.ErrorResponse;
+import org.skep.docker.api.http.LimitedEngineAccess;
 import org.skep.docker.api.http.LocalEngineClient;
 import org.skep.docker.api.http.ReadHandlers;
 import org.skep.docker.api.swarm.BuilderVersionCache;
@@ -72,7 +74,8 @@ public final class DockerApi implements HttpHandler {
 
     private final DisconnectWatcher disconnectWatcher = new DisconnectWatcher();
     private final ApiRouter routes = new ApiRouter();
-    private final LocalEngineClient engine = new LocalEngineClient(() -> this.engineAccess);
+    private final LocalEngineClient engine = new LocalEngineClient(this::engineOfCaller);
+    private final Control control;
     private final Map<String, String> headers;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
@@ -93,6 +96,7 @@ public final class DockerApi implements HttpHandler {
             @Reference Swarm swarm,
             @Reference NodeConfig config,
             @Reference ResponseBudget budget) {
+        this.control = control;
         headers = Map.of(
                 "Api-Version",
                 ApiVersion.NEWEST.toString(),
@@ -126,6 +130,11 @@ public final class DockerApi implements HttpHandler {
         this.engineAccess = engineAccess;
     }
 
+    private EngineAccess engineOfCaller() {
+        StackScope scope = control.scope();
+        return scope.isLimited() ? new LimitedEngineAccess(engineAccess, scope) : engineAccess;
+    }
+
     @Deactivate
     void close() {
         disconnectWatcher.close();
@@ -136,6 +145,7 @@ public final class DockerApi implements HttpHandler {
         DefaultHeadersExchange wrapped = new DefaultHeadersExchange(exchange, headers);
         try {
             wrapped.principal().<Void, IOException>run(() -> {
+                wrapped.limitTo(control.scope());
                 dispatch(wrapped);
                 return null;
             });

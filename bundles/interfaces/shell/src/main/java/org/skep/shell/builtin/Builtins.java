@@ -47,6 +47,11 @@ public final class Builtins {
             }
 
             @Override
+            public boolean stackScoped() {
+                return true;
+            }
+
+            @Override
             public Lease open() {
                 return new Lease(new CommandModel(name(), factory.get(), type -> List.of()), () -> {});
             }

@@ -17,7 +17,8 @@ final class CompleteBuiltin implements Builtin {
     @Override
     public int run(ShellSession session, Interpreter shell) {
         ShellLine.PartialCommand partialCommand = ShellLine.parsePartial(line);
-        Set<String> candidates = new CommandCompleter(shell::commandIndex).candidates(partialCommand, session.role());
+        Set<String> candidates =
+                new CommandCompleter(() -> shell.commandIndex(session)).candidates(partialCommand, session.role());
         candidates.stream()
                 .filter(word -> word.startsWith(partialCommand.current().text()))
                 .forEach(word -> session.out().print(word + "\n"));

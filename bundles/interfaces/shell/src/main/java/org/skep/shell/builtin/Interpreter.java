@@ -19,5 +19,5 @@ public interface Interpreter {
     String help(List<String> typed, ShellSession session);
 
     /** Returns the index of the current commands, including built-ins. */
-    CommandIndex commandIndex();
+    CommandIndex commandIndex(ShellSession session);
 }

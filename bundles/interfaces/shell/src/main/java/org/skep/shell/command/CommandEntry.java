@@ -12,6 +12,9 @@ public interface CommandEntry {
 
     Role role();
 
+    /** Whether users who are limited to stacks may run the command. */
+    boolean stackScoped();
+
     /** Leases an instance for one invocation. */
     Lease open();
 

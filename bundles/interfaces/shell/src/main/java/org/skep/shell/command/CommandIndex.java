@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
+import org.skep.api.command.StackScope;
 import org.skep.api.command.Suggestions;
 
 /** A snapshot of the available commands, indexed by name and alias. */
@@ -37,6 +38,15 @@ public final class CommandIndex {
             }
         }
         return visible.values();
+    }
+
+    /** Returns the commands that a user with this scope may run. */
+    public CommandIndex within(StackScope scope) {
+        return scope.isLimited()
+                ? new CommandIndex(byName.values().stream()
+                        .filter(CommandEntry::stackScoped)
+                        .toList())
+                : this;
     }
 
     /** Counts the leading words to skip, such as {@code docker} or {@code sudo}. */

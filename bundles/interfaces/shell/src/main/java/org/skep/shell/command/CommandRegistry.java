@@ -65,7 +65,8 @@ public final class CommandRegistry implements CommandProvider {
         if (!Constants.SCOPE_PROTOTYPE.equals(reference.getProperty(Constants.SERVICE_SCOPE))) {
             LOG.warn("{} is not prototype-scoped: all invocations share one instance", describe(reference));
         }
-        commands.put(reference, new PooledCommand(names, role, objects, this::candidates));
+        boolean stackScoped = Boolean.TRUE.equals(reference.getProperty("skep.stack.scoped"));
+        commands.put(reference, new PooledCommand(names, role, stackScoped, objects, this::candidates));
         rebuildEntries();
     }
 
@@ -124,6 +125,11 @@ public final class CommandRegistry implements CommandProvider {
         @Override
         public Role role() {
             return Role.VIEWER;
+        }
+
+        @Override
+        public boolean stackScoped() {
+            return true;
         }
 
         @Override

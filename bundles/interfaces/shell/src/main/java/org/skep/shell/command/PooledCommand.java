@@ -28,6 +28,7 @@ final class PooledCommand implements CommandEntry, AutoCloseable {
 
     private final List<String> names;
     private final Role role;
+    private final boolean stackScoped;
     private final ComponentServiceObjects<ShellCommand> serviceObjects;
     private final Function<Class<?>, List<String>> candidates;
     private final BlockingDeque<CommandModel> idle = new LinkedBlockingDeque<>(MAX_IDLE);
@@ -36,10 +37,12 @@ final class PooledCommand implements CommandEntry, AutoCloseable {
     PooledCommand(
             List<String> names,
             Role role,
+            boolean stackScoped,
             ComponentServiceObjects<ShellCommand> serviceObjects,
             Function<Class<?>, List<String>> candidates) {
         this.names = List.copyOf(names);
         this.role = role;
+        this.stackScoped = stackScoped;
         this.serviceObjects = serviceObjects;
         this.candidates = candidates;
     }
@@ -52,6 +55,11 @@ final class PooledCommand implements CommandEntry, AutoCloseable {
     @Override
     public Role role() {
         return role;
+    }
+
+    @Override
+    public boolean stackScoped() {
+        return stackScoped;
     }
 
     @Override

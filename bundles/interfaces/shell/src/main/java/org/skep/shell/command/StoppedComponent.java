@@ -97,6 +97,11 @@ record StoppedComponent(String bundle, List<String> names, List<String> services
     }
 
     @Override
+    public boolean stackScoped() {
+        return true;
+    }
+
+    @Override
     public Lease open() {
         throw error(name());
     }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
 import org.jline.reader.Candidate;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
@@ -49,7 +50,7 @@ public final class Repl {
         this.runner = runner;
         this.terminal = terminal;
         this.session = session;
-        completer = new CommandCompleter(shell::commandIndex);
+        completer = new CommandCompleter(() -> shell.commandIndex(session));
         history = new MaskedHistory(shell::mask);
         session.history(history::lines);
         reader = LineReaderBuilder.builder()
@@ -170,7 +171,9 @@ public final class Repl {
     private void complete(ParsedLine parsed, List<Candidate> candidates) {
         try {
             JLineParser.Parsed typed = (JLineParser.Parsed) parsed;
-            for (String word : completer.candidates(typed.partialCommand(), session.role())) {
+            Set<String> words =
+                    session.principal().get(() -> completer.candidates(typed.partialCommand(), session.role()));
+            for (String word : words) {
                 // JLine appends a space to a complete candidate, but a value must follow "=" directly.
                 boolean complete = !word.endsWith("=");
                 candidates.add(new Candidate(word, word, null, null, null, null, complete));

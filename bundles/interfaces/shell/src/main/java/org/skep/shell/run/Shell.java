@@ -17,6 +17,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StackScope;
 import org.skep.api.command.StillRunning;
 import org.skep.api.file.IoReasons;
 import org.skep.shell.audit.Audit;
@@ -38,6 +39,7 @@ import org.skep.shell.line.ShellWord;
 import org.skep.shell.render.OutcomeRenderer;
 import org.skep.shell.render.Pager;
 import org.skep.shell.session.ShellSession;
+import org.skep.shell.users.UserScopes;
 import org.skep.template.Template;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +64,7 @@ public final class Shell implements Interpreter {
 
     private final CommandProvider commands;
     private final Audit audit;
+    private final UserScopes scopes;
     private final List<CommandEntry> builtins = Builtins.all();
     private final OutcomeRenderer renderer;
     private final Map<CommandEntry, CommandMasker.DeclaredSecrets> declaredSecrets =
@@ -69,9 +72,14 @@ public final class Shell implements Interpreter {
     private volatile CachedIndex cachedIndex = new CachedIndex(List.of(), new CommandIndex(builtins));
 
     @Activate
-    public Shell(@Reference CommandProvider commands, @Reference Audit audit, @Reference ResponseBudget budget) {
+    public Shell(
+            @Reference CommandProvider commands,
+            @Reference Audit audit,
+            @Reference ResponseBudget budget,
+            @Reference UserScopes scopes) {
         this.commands = commands;
         this.audit = audit;
+        this.scopes = scopes;
         renderer = new OutcomeRenderer(budget);
     }
 
@@ -259,7 +267,7 @@ public final class Shell implements Interpreter {
         }
         Optional<CommandIndex.Match> match = matcher(index).apply(words);
         if (match.isEmpty()) {
-            return prepareGroupHelp(words, index, session);
+            return prepareGroupHelp(words, commandIndex(session), session);
         }
         CommandEntry entry = match.get().entry();
         requireRole(entry, session);
@@ -303,18 +311,23 @@ public final class Shell implements Interpreter {
         return new PreparedStage(names.get(0), new HelpText(CommandListing.of(group, session.width())), () -> {});
     }
 
-    private static void requireRole(CommandEntry entry, ShellSession session) {
+    /** Reads the scope first, because a removed user has no limit, but fails the check of the role. */
+    private void requireRole(CommandEntry entry, ShellSession session) {
+        StackScope scope = scopes.scopeOf(session.user());
+        if (scope.isLimited() && !entry.stackScoped()) {
+            throw scope.forbidden("run '" + entry.name() + "'");
+        }
         session.principal().require(entry.role(), () -> "'" + entry.name() + "'");
     }
 
     @Override
     public String help(List<String> typed, ShellSession session) {
         List<String> words = typed.subList(CommandIndex.countIgnoredWords(typed), typed.size());
-        CommandIndex index = commandIndex();
+        CommandIndex index = commandIndex(session);
         if (words.isEmpty()) {
             return overview(index, session);
         }
-        Optional<CommandIndex.Match> match = matcher(index).apply(words);
+        Optional<CommandIndex.Match> match = matcher(commandIndex()).apply(words);
         if (match.isPresent() && match.get().wordCount() == words.size()) {
             requireRole(match.get().entry(), session);
             return match.get().entry().withModel(model -> model.usage(session.width()));
@@ -333,6 +346,10 @@ public final class Shell implements Interpreter {
     }
 
     @Override
+    public CommandIndex commandIndex(ShellSession session) {
+        return commandIndex().within(scopes.scopeOf(session.user()));
+    }
+
     public CommandIndex commandIndex() {
         List<CommandEntry> entries = commands.entries();
         CachedIndex cached = cachedIndex;

@@ -12,6 +12,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.command.Role;
+import org.skep.api.command.StackScope;
 import org.skep.api.file.IoReasons;
 import org.skep.control.access.UserRules;
 import org.skep.protocol.access.SwarmAccess;
@@ -24,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * have the same name, the client's key or certificate selects the user. If both users have that key or certificate, the
  * local user takes precedence.
  */
-@Component(service = NodeUsers.class)
-public final class NodeUsers {
+@Component(service = {NodeUsers.class, UserScopes.class})
+public final class NodeUsers implements UserScopes {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeUsers.class);
 
@@ -40,12 +41,13 @@ public final class NodeUsers {
 
     /** Sorted by name. */
     public List<User> list() {
-        Stream<User> swarm = swarm().getUsersList().stream()
+        Stream<User> swarm = UserRules.all(swarm())
                 .map(user -> new User(
                         user.getName(),
                         UserRules.role(user.getRole()),
                         user.getCredentialsList().stream().map(UserKey::of).toList(),
-                        false));
+                        false,
+                        new StackScope(user.getStacksList())));
         return Stream.concat(local.list().stream(), swarm)
                 .sorted(Comparator.comparing(User::name))
                 .toList();
@@ -81,6 +83,11 @@ public final class NodeUsers {
     /** Returns the ID that distinguishes a swarm user from earlier users with the same name. */
     public Optional<String> swarmUserId(String name) {
         return UserRules.find(swarm(), name).map(user -> user.getId());
+    }
+
+    @Override
+    public StackScope scopeOf(String name) {
+        return name.equals(FileUsers.LOCAL) ? StackScope.ALL : UserRules.scope(swarm(), name);
     }
 
     /** Whether the name belongs to a swarm user, and to no local user of this node. */

@@ -126,7 +126,7 @@ class PooledCommandTest {
         }
 
         PooledCommand named(String name) {
-            return new PooledCommand(List.of(name), Role.VIEWER, this, type -> List.of());
+            return new PooledCommand(List.of(name), Role.VIEWER, false, this, type -> List.of());
         }
 
         @Override

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
 import org.skep.shell.FakeCommands;
 import org.skep.shell.audit.AuditLog;
@@ -57,7 +58,8 @@ class UnixSocketServerTest {
                 Map.of(),
                 NodeConfig.LogLevel.INFO);
         AuditLog audit = new AuditLog(config);
-        return new UnixSocketServer(config, new Shell(commands, audit, new ResponseBudget()), audit);
+        return new UnixSocketServer(
+                config, new Shell(commands, audit, new ResponseBudget(), name -> StackScope.ALL), audit);
     }
 
     private Path socket() {

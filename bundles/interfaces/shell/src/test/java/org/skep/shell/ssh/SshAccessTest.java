@@ -25,6 +25,7 @@ import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.util.net.SshdSocketAddress;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.Role;
+import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
 import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.keys.KeyFiles;
@@ -170,7 +171,7 @@ class SshAccessTest extends SshServerSetup {
             new SshServerComponent(
                             config,
                             failures::add,
-                            new Shell(commands, audit, new ResponseBudget()),
+                            new Shell(commands, audit, new ResponseBudget(), name -> StackScope.ALL),
                             new NodeUsers(users),
                             audit)
                     .close();
@@ -189,7 +190,7 @@ class SshAccessTest extends SshServerSetup {
         server = new SshServerComponent(
                 config(0),
                 failures::add,
-                new Shell(commands, audit, new ResponseBudget()),
+                new Shell(commands, audit, new ResponseBudget(), name -> StackScope.ALL),
                 new NodeUsers(users),
                 audit);
         assertThat(failures)

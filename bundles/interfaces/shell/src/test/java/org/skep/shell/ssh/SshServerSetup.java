@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
 import org.skep.shell.FakeCommands;
 import org.skep.shell.audit.AuditEvent;
@@ -58,7 +59,7 @@ abstract class SshServerSetup {
         server = new SshServerComponent(
                 config,
                 failures::add,
-                new Shell(commands, audit, new ResponseBudget()),
+                new Shell(commands, audit, new ResponseBudget(), name -> StackScope.ALL),
                 new NodeUsers(users),
                 this::record);
         client = SshClient.setUpDefaultClient();

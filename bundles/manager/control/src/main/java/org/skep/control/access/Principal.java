@@ -41,6 +41,17 @@ public record Principal(String user, Supplier<Role> role) {
         }
     }
 
+    /** Like {@link #run}, for work that does not block. */
+    public <T> T get(Supplier<T> work) {
+        Principal previous = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            return work.get();
+        } finally {
+            CURRENT.set(previous);
+        }
+    }
+
     public boolean has(Permission permission) {
         return permission.isGrantedTo(role.get());
     }

@@ -5,10 +5,13 @@ import java.security.cert.X509Certificate;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
+import org.skep.api.command.StackScope;
 import org.skep.api.util.Sha256;
 import org.skep.protocol.access.SwarmAccess;
 import org.skep.protocol.access.SwarmUser;
@@ -25,6 +28,9 @@ public final class UserRules {
     public static final String CERTIFICATE = "x509";
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,31}");
+
+    private static final Pattern STACK_PATTERN = Pattern.compile("[A-Za-z0-9*][A-Za-z0-9_.*-]{0,62}");
+    private static final int MAX_STACK_PATTERNS = 100;
 
     private UserRules() {}
 
@@ -75,10 +81,43 @@ public final class UserRules {
         }
     }
 
+    /** Checks the stacks to which a user with this role is limited. */
+    public static void checkStacks(String name, Role role, List<String> patterns) {
+        if (role == Role.ADMIN && !patterns.isEmpty()) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT",
+                    "user '" + name + "' cannot be an admin and be limited to stacks",
+                    "use the role operator or viewer, or remove the limit with --all-stacks");
+        }
+        if (patterns.size() > MAX_STACK_PATTERNS) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT",
+                    "user '" + name + "' has more than " + MAX_STACK_PATTERNS + " patterns of stacks",
+                    "use '*' to match several stacks");
+        }
+        for (String pattern : patterns) {
+            if (!STACK_PATTERN.matcher(pattern).matches()) {
+                throw SkepException.user(
+                        "INVALID_ARGUMENT",
+                        "'" + pattern.replaceAll("\\p{Cntrl}", "?") + "' is not a valid pattern of stacks",
+                        "at most 63 letters, digits, '_', '.', '-' and '*'; repeat --stack for several patterns");
+            }
+        }
+    }
+
+    /** Returns the stacks of the swarm user with this name. The limit also applies to a local user of the same name. */
+    public static StackScope scope(SwarmAccess access, String name) {
+        return find(access, name)
+                .map(user -> new StackScope(user.getStacksList()))
+                .orElse(StackScope.ALL);
+    }
+
+    public static Stream<SwarmUser> all(SwarmAccess access) {
+        return Stream.concat(access.getLimitedUsersList().stream(), access.getUsersList().stream());
+    }
+
     public static Optional<SwarmUser> find(SwarmAccess access, String name) {
-        return access.getUsersList().stream()
-                .filter(user -> user.getName().equals(name))
-                .findFirst();
+        return all(access).filter(user -> user.getName().equals(name)).findFirst();
     }
 
     /** Converts a stored role. An unknown role from a newer Skep version counts as the lowest role. */

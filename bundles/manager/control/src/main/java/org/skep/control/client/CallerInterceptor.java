@@ -15,14 +15,16 @@ import org.skep.control.server.endpoint.LocalControl;
 import org.skep.protocol.access.CallerIdentity;
 
 /** Sends the identity of a user with every call. */
-record CallerInterceptor(Principal caller, LocalNodeInfo node, LocalControl local) implements ClientInterceptor {
+record CallerInterceptor(Principal caller, boolean limited, LocalNodeInfo node, LocalControl local)
+        implements ClientInterceptor {
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         CallerIdentity identity = CallerIdentity.newBuilder()
                 .setUser(caller.user())
                 .setRole(UserRules.stored(caller.role().get()))
-                .setSwarmUser(!node.hasLocalUser(caller.user()))
+                .setSwarmUser(limited || !node.hasLocalUser(caller.user()))
+                .setLimited(limited)
                 .build();
         return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
             @Override

@@ -7,6 +7,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
+import org.skep.api.command.StackScope;
 import org.skep.control.Backups;
 import org.skep.control.Contents;
 import org.skep.control.Control;
@@ -24,6 +25,7 @@ import org.skep.control.TaskAccess;
 import org.skep.control.Tasks;
 import org.skep.control.Upgrades;
 import org.skep.control.access.Principal;
+import org.skep.control.access.UserRules;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.control.server.endpoint.LocalControl;
 import org.skep.control.server.exec.ExecEvents;
@@ -88,7 +90,7 @@ public final class ControlClient implements Control {
 
     @Override
     public LocalTasks localTasks() {
-        return local().localTasks();
+        return local().localTasks(scope());
     }
 
     @Override
@@ -135,7 +137,7 @@ public final class ControlClient implements Control {
 
     @Override
     public Images images() {
-        return local().images();
+        return local().images(scope());
     }
 
     @Override
@@ -159,18 +161,28 @@ public final class ControlClient implements Control {
     @Override
     public Events events() {
         Optional<Principal> caller = Principal.current();
-        return (since, until, includeTasks, sink) -> local().events()
-                .follow(
-                        since,
-                        until,
-                        includeTasks,
-                        event -> sink.accept(caller.map(user -> ExecEvents.visibleTo(user, event))
-                                .orElse(event)));
+        StackScope scope = scope();
+        return (since, until, includeTasks, sink) -> local().events().follow(since, until, includeTasks, event -> {
+            if (local.isVisible(event, scope)) {
+                sink.accept(
+                        caller.map(user -> ExecEvents.visibleTo(user, event)).orElse(event));
+            }
+        });
     }
 
     @Override
     public HostAccessGuard hostAccess() {
-        return local.hostAccess(node::restrictsOperators);
+        return local.hostAccess(node::restrictsOperators, scope());
+    }
+
+    /** Either copy of the users can be the first to receive a new limit. */
+    @Override
+    public StackScope scopeOf(String user) {
+        if (user.equals(UserRules.LOCAL)) {
+            return StackScope.ALL;
+        }
+        StackScope scope = node.scopeOf(user);
+        return scope.isLimited() ? scope : local.scopeOf(user);
     }
 
     @Override
@@ -181,8 +193,8 @@ public final class ControlClient implements Control {
     @Override
     public LeaderStub leader() {
         return Principal.current()
-                .map(caller ->
-                        new LeaderStub(leader.stub().withInterceptors(new CallerInterceptor(caller, node, local))))
+                .map(caller -> new LeaderStub(leader.stub()
+                        .withInterceptors(new CallerInterceptor(caller, scope().isLimited(), node, local))))
                 .orElse(leader);
     }
 

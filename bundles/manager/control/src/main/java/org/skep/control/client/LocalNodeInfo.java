@@ -9,6 +9,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.command.StackScope;
 import org.skep.api.file.IoReasons;
 import org.skep.api.node.ManagerStart;
 import org.skep.api.node.NodeConfig;
@@ -17,6 +18,7 @@ import org.skep.control.Swarm;
 import org.skep.control.access.UserRules;
 import org.skep.control.support.DynamicReference;
 import org.skep.protocol.AccessFiles;
+import org.skep.protocol.access.NodeAccess;
 
 /** Provides this node's ID, role and local users to the Control API client. Only an unlocked manager forwards calls. */
 @Component(service = LocalNodeInfo.class)
@@ -78,8 +80,17 @@ public final class LocalNodeInfo {
 
     /** Whether the swarm restricts operators, according to this node's copy of the access data. */
     boolean restrictsOperators() {
+        return access().getRestrictOperators();
+    }
+
+    /** Returns a user's stacks, according to this node's copy of the access data. */
+    StackScope scopeOf(String user) {
+        return UserRules.scope(access().getAccess(), user);
+    }
+
+    private NodeAccess access() {
         try {
-            return accessFiles.isPresent() && accessFiles.get().readSwarm().getRestrictOperators();
+            return accessFiles.isPresent() ? accessFiles.get().readSwarm() : NodeAccess.getDefaultInstance();
         } catch (IOException e) {
             throw SkepException.resource(
                     "USERS_UNREADABLE", "cannot read " + accessFiles.get().swarmFile() + ": " + IoReasons.of(e), "", e);

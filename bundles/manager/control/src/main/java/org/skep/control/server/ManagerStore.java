@@ -14,10 +14,13 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.command.StackScope;
 import org.skep.api.node.SwarmMembership;
 import org.skep.control.access.Permission;
 import org.skep.control.server.authz.CallAuthorization;
+import org.skep.control.server.authz.LimitedTransaction;
 import org.skep.control.server.authz.OperatorTransaction;
+import org.skep.control.server.authz.StackView;
 import org.skep.control.support.ChangeSignal;
 import org.skep.control.support.ConsensusTracker;
 import org.skep.control.support.DynamicReference;
@@ -142,8 +145,22 @@ public final class ManagerStore {
         return membership().nodeId();
     }
 
-    /** Returns the committed state, including all acknowledged changes. Fails with {@code NO_LEADER} on a follower. */
+    /**
+     * Returns the committed state, including all acknowledged changes, as far as the calling user may see it. Fails
+     * with {@code NO_LEADER} on a follower.
+     */
     public View view() {
+        View view = unfilteredView();
+        return StackView.of(view, callerScope(view));
+    }
+
+    /** Returns the stacks to which the calling user is limited. */
+    public static StackScope callerScope(View view) {
+        return CallAuthorization.current().map(call -> call.scope(view)).orElse(StackScope.ALL);
+    }
+
+    /** Like {@link #view}, with the objects of all stacks. Use this view to find conflicts, and not for a response. */
+    public View unfilteredView() {
         membership();
         // Fail if Raft is not running, because a manager that is not a Raft member has a stale copy of the state.
         barrier.await(consensus().orElseThrow(ManagerStore::notLeader));
@@ -223,10 +240,20 @@ public final class ManagerStore {
     /** Like {@link #update}, for a change that checks the capacity itself. */
     public <T> T updateWithoutCapacityCheck(Function<Transaction, T> change) {
         Optional<CallAuthorization> call = CallAuthorization.current();
-        return write(tx -> change.apply(call.map(present -> present.check(tx))
-                .filter(caller -> !caller.has(Permission.HOST_ACCESS))
-                .<Transaction>map(caller -> new OperatorTransaction(tx, caller))
-                .orElse(tx)));
+        return write(tx -> change.apply(limited(
+                call,
+                call.map(present -> present.check(tx))
+                        .filter(caller -> !caller.has(Permission.HOST_ACCESS))
+                        .<Transaction>map(caller ->
+                                new OperatorTransaction(tx, caller, call.get().scope(tx)))
+                        .orElse(tx))));
+    }
+
+    private static Transaction limited(Optional<CallAuthorization> call, Transaction tx) {
+        return call.map(present -> present.scope(tx))
+                .filter(StackScope::isLimited)
+                .<Transaction>map(scope -> new LimitedTransaction(tx, scope))
+                .orElse(tx);
     }
 
     /** Returns a change that fails if its result does not fit in the managers' memory. */
@@ -249,7 +276,7 @@ public final class ManagerStore {
         Optional<CallAuthorization> call = CallAuthorization.current();
         return write(tx -> {
             call.ifPresent(present -> present.check(tx));
-            return change.apply(tx);
+            return change.apply(limited(call, tx));
         });
     }
 

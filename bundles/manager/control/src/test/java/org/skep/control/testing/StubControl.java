@@ -1,5 +1,6 @@
 package org.skep.control.testing;
 
+import org.skep.api.command.StackScope;
 import org.skep.control.Backups;
 import org.skep.control.Contents;
 import org.skep.control.Control;
@@ -118,5 +119,10 @@ public class StubControl implements Control {
     @Override
     public Copy copy() {
         throw new AssertionError("copy was not expected");
+    }
+
+    @Override
+    public StackScope scopeOf(String user) {
+        return StackScope.ALL;
     }
 }

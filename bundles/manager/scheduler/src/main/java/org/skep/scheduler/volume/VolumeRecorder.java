@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.skep.api.runtime.ContainerLabels;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Ids;
@@ -30,6 +31,7 @@ import org.skep.store.volume.VolumeUse;
  * This runs on the scheduler's thread, so that no task is placed before the data of earlier tasks is recorded.
  */
 public final class VolumeRecorder {
+    private static final String STACK_LABEL = "com.docker.stack.namespace";
     private static final Pattern VALID_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}");
 
     private enum Event {
@@ -115,6 +117,12 @@ public final class VolumeRecorder {
         Map<String, String> labels =
                 new HashMap<>(entry.mount().getVolumeOptions().getLabelsMap());
         labels.values().removeIf(value -> value.contains("{{"));
+        // The label gives the volume to the users of the stack. In a Compose project, "compose down" would delete the
+        // volume.
+        String stack = entry.task().getServiceAnnotations().getLabelsOrDefault(STACK_LABEL, "");
+        if (!stack.isEmpty() && !entry.task().getSpec().getContainer().containsLabels(ContainerLabels.PROJECT)) {
+            labels.putIfAbsent(STACK_LABEL, stack);
+        }
         return Volume.newBuilder()
                 .setId(Ids.random())
                 .setSpec(VolumeSpec.newBuilder()

@@ -83,8 +83,7 @@ public final class EngineProxy implements EngineAccess {
 
     @Override
     public void handle(Exchange exchange, String version, String path) throws IOException {
-        ApiCall call = new ApiCall(
-                new DefaultHeadersExchange(exchange, Map.of()), ApiPath.of("/v" + version + path), List.of());
+        ApiCall call = toCall(exchange, version, path);
         EngineRequest request = EngineRequest.of(call);
         if (remoteTasks.handleExec(call) || handleOperatorExec(call, request)) {
             return;
@@ -104,6 +103,20 @@ public final class EngineProxy implements EngineAccess {
             return;
         }
         forward(call, request, engineCall, engineVersion, networkIds);
+    }
+
+    @Override
+    public boolean handleTask(Exchange exchange, String version, String path) throws IOException {
+        ApiCall call = toCall(exchange, version, path);
+        EngineRequest request = EngineRequest.of(call);
+        return remoteTasks.handleExec(call)
+                || handleOperatorExec(call, request)
+                || (request.method().equals("GET") && remoteTasks.handle(call, new byte[0]));
+    }
+
+    private static ApiCall toCall(Exchange exchange, String version, String path) {
+        return new ApiCall(
+                new DefaultHeadersExchange(exchange, Map.of()), ApiPath.of("/v" + version + path), List.of());
     }
 
     /**

@@ -123,9 +123,9 @@ public record ApiCall(DefaultHeadersExchange exchange, ApiPath target, List<Stri
         exchange.answer(status, Map.of(), new byte[0]);
     }
 
-    /** Returns the path and query. Read requests with the same key can share a response. */
+    /** Returns the caller's stacks, the path and the query. Read requests with the same key can share a response. */
     public String requestKey() {
-        return exchange.path() + "?" + exchange.rawQuery();
+        return exchange.scope() + exchange.path() + "?" + exchange.rawQuery();
     }
 
     /** Starts a streaming response. */

@@ -16,6 +16,11 @@ record ApiRoute(String method, List<String> pattern, int since, Permission permi
     private static final String ONE_SEGMENT = "{}";
     private static final String MANY_SEGMENTS = "{*}";
 
+    /** Returns the method and the pattern, such as {@code GET /services/{}}. */
+    String name() {
+        return method + " /" + String.join("/", pattern);
+    }
+
     /** Returns the values of the placeholders, or empty if the path does not match. */
     Optional<List<String>> match(List<String> segments) {
         List<String> parameters = new ArrayList<>();

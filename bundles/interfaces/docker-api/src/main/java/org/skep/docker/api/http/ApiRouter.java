@@ -56,6 +56,9 @@ public final class ApiRouter {
                             + target.version(),
                     "");
         }
+        if (exchange.scope().isLimited() && !LimitedEndpoints.includes(route)) {
+            throw exchange.scope().forbidden("send " + exchange.method() + " " + target.path());
+        }
         exchange.principal().require(route.permission(), () -> exchange.method() + " " + target.path());
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.skep.api.command.StackScope;
 import org.skep.control.access.Principal;
 import org.skep.http.Caller;
 import org.skep.http.Connection;
@@ -22,6 +23,7 @@ public final class DefaultHeadersExchange implements Exchange {
     private final Map<String, String> defaultHeaders;
 
     private boolean responseStarted;
+    private StackScope scope = StackScope.ALL;
 
     public DefaultHeadersExchange(Exchange exchange, Map<String, String> defaultHeaders) {
         this.exchange = exchange;
@@ -30,6 +32,15 @@ public final class DefaultHeadersExchange implements Exchange {
 
     public Principal principal() {
         return new Principal(caller().user(), caller().role());
+    }
+
+    /** Returns the stacks to which the caller is limited. */
+    public StackScope scope() {
+        return scope;
+    }
+
+    public void limitTo(StackScope stacks) {
+        scope = stacks;
     }
 
     public boolean responseStarted() {

@@ -25,6 +25,15 @@ public interface EngineAccess {
     void handle(Exchange exchange, String version, String path) throws IOException;
 
     /**
+     * Serves a request for the container of a task from the swarm, without the engine.
+     *
+     * @return false if the request is of another kind, or the caller sees no such task
+     */
+    default boolean handleTask(Exchange exchange, String version, String path) throws IOException {
+        return false;
+    }
+
+    /**
      * Sends a request whose result is merged with swarm data: info, version, lists or events.
      *
      * @param target path and query, without the version: {@code /networks?filters=...}

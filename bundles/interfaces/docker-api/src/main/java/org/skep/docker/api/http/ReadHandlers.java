@@ -23,7 +23,7 @@ public final class ReadHandlers {
         return budget;
     }
 
-    /** @param read returns the response as maps and lists; the response must not depend on the user */
+    /** @param read returns the response as maps and lists; the response may depend only on the user's stacks */
     public RouteHandler of(Function<ApiCall, Object> read) {
         return encoded(call -> ApiCall.toJsonLine(read.apply(call)));
     }

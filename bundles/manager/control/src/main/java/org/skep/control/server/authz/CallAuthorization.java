@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
+import org.skep.api.command.StackScope;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
@@ -50,10 +51,24 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
     public Principal check(View view) {
         Role headerRole = UserRules.role(caller.getRole());
         Principal principal = check(caller.getSwarmUser() ? UserRules.lower(headerRole, storedRole(view)) : headerRole);
+        StackScope scope = scope(view);
+        if (scope.isLimited()) {
+            LimitedMethods.checkMethod(method);
+            if (request.get() instanceof Message message) {
+                LimitedMethods.checkTarget(method, message, view, scope);
+            }
+        }
         if (MethodPermissions.of(method) == Permission.MANAGE_VOLUMES && request.get() instanceof Message message) {
             new VolumeRequestCheck(view, principal).check(message);
         }
         return principal;
+    }
+
+    /** Returns the stacks to which the caller is limited in this state. */
+    public StackScope scope(View view) {
+        return view.cluster()
+                .map(cluster -> UserRules.scope(cluster.getAccess(), caller.getUser()))
+                .orElse(StackScope.ALL);
     }
 
     private Principal check(Role role) {
@@ -86,6 +101,9 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
                 authorization = new CallAuthorization(caller, call.getMethodDescriptor(), firstMessage::get);
                 try {
                     authorization.check(UserRules.role(caller.getRole()));
+                    if (caller.getLimited()) {
+                        LimitedMethods.checkMethod(call.getMethodDescriptor());
+                    }
                 } catch (SkepException e) {
                     call.close(RemoteErrors.status(e), RemoteErrors.trailers(e));
                     return new ServerCall.Listener<>() {};

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.skep.api.command.StackScope;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
@@ -35,7 +36,7 @@ import org.skep.store.volume.VolumeUse;
  * swarm that restricts operators. In such a swarm, a volume that a task with host access mounts also counts, because
  * the task may run code from the volume.
  */
-public record HostAccessPolicy(View view) {
+public record HostAccessPolicy(View view, StackScope scope) {
 
     /** Drivers that put a container on the host's own interfaces. */
     private static final Set<String> HOST_NETWORK_DRIVERS = Set.of(PredefinedNetworks.HOST, "macvlan", "ipvlan");
@@ -49,10 +50,16 @@ public record HostAccessPolicy(View view) {
     private static final String NFS_DRIVER = "nfs";
     private static final String TEMPLATE_START = "{{";
 
+    public HostAccessPolicy(View view) {
+        this(view, StackScope.ALL);
+    }
+
+    /** A user who is limited to stacks is always restricted. */
     public boolean restrictsOperators() {
-        return view.cluster()
-                .filter(cluster -> cluster.getSpec().getRestrictOperators())
-                .isPresent();
+        return scope.isLimited()
+                || view.cluster()
+                        .filter(cluster -> cluster.getSpec().getRestrictOperators())
+                        .isPresent();
     }
 
     /**

@@ -2,6 +2,7 @@ package org.skep.control.server.authz;
 
 import java.util.List;
 import java.util.Locale;
+import org.skep.protocol.Mount;
 import org.skep.protocol.TaskSpec;
 import org.skep.store.volume.VolumeUse;
 
@@ -19,12 +20,13 @@ record VolumeNamePattern(String text, boolean prefix) {
 
     static List<VolumeNamePattern> mountedBy(String serviceName, TaskSpec spec) {
         return VolumeUse.mounts(spec).stream()
-                // Templates often start with the service's name, and would otherwise stand for all volumes.
-                .map(mount -> of(mount.getSource().replace("{{.Service.Name}}", serviceName)))
+                .map(mount -> of(serviceName, mount))
                 .toList();
     }
 
-    private static VolumeNamePattern of(String source) {
+    static VolumeNamePattern of(String serviceName, Mount mount) {
+        // Templates often start with the service's name, and would otherwise stand for all volumes.
+        String source = mount.getSource().replace("{{.Service.Name}}", serviceName);
         int template = source.indexOf("{{");
         // A template that starts with "{{-" removes the white space before it.
         return template < 0

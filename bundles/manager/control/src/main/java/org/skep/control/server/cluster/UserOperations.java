@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -14,6 +16,7 @@ import org.skep.api.SkepException;
 import org.skep.api.node.ApiCertificates;
 import org.skep.control.access.UserRules;
 import org.skep.control.server.ControlMethods;
+import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeFanOut;
@@ -33,6 +36,7 @@ import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.access.UserChange;
 import org.skep.protocol.access.UserChangeResult;
 import org.skep.protocol.access.UserCredential;
+import org.skep.protocol.access.UserLimits;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.store.View;
@@ -64,6 +68,9 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
             Cluster cluster = ClusterOperations.cluster(tx);
             UserChangeResult.Builder response = UserChangeResult.newBuilder();
             SwarmAccess access = apply(change, cluster.getAccess(), response);
+            if (access.getLimitedUsersCount() > cluster.getAccess().getLimitedUsersCount()) {
+                new FeatureLevelCheck(tx).require(FeatureLevel.LIMITED_USERS, "users that are limited to stacks");
+            }
             if (access.getSerializedSize() > MAX_BYTES) {
                 throw SkepException.user(
                         "TOO_LARGE",
@@ -93,10 +100,17 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
                 .orElseGet(() -> SwarmUser.newBuilder().setId(Ids.random()).setName(userName));
         switch (change.getChangeCase()) {
             case ADD -> {
-                user.setRole(change.getAdd().getRole());
+                user.setRole(change.getAdd().getRole())
+                        .addAllStacks(change.getAdd().getStacksList());
                 change.getAdd().getCredentialsList().forEach(credential -> addCredential(user, credential));
             }
             case SET_ROLE -> user.setRole(change.getSetRole());
+            case SET_LIMITS -> {
+                UserLimits limits = change.getSetLimits();
+                user.setRole(limits.hasRole() ? limits.getRole() : user.getRole())
+                        .clearStacks()
+                        .addAllStacks(limits.getStacksList());
+            }
             case ADD_CREDENTIAL -> addCredential(user, change.getAddCredential());
             case REMOVE_CREDENTIAL -> removeCredential(user, change.getRemoveCredential());
             case ISSUE_CERTIFICATE -> {
@@ -107,12 +121,16 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
             case REMOVE -> {}
             case CHANGE_NOT_SET -> throw ControlErrors.notSupported("this change of a user", "upgrade all managers");
         }
+        UserRules.checkStacks(userName, UserRules.role(user.getRole()), user.getStacksList());
         Stream<SwarmUser> others =
-                before.getUsersList().stream().filter(other -> !other.getName().equals(userName));
+                UserRules.all(before).filter(other -> !other.getName().equals(userName));
         Stream<SwarmUser> all = change.hasRemove() ? others : Stream.concat(others, Stream.of(user.build()));
+        Map<Boolean, List<SwarmUser>> byLimit = all.sorted(Comparator.comparing(SwarmUser::getName))
+                .collect(Collectors.partitioningBy(each -> each.getStacksCount() > 0));
         return access.clearUsers()
-                .addAllUsers(
-                        all.sorted(Comparator.comparing(SwarmUser::getName)).toList())
+                .addAllUsers(byLimit.get(false))
+                .clearLimitedUsers()
+                .addAllLimitedUsers(byLimit.get(true))
                 .build();
     }
 

@@ -2,6 +2,7 @@ package org.skep.control.server.endpoint;
 
 import com.google.protobuf.Message;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -9,16 +10,21 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.command.StackScope;
 import org.skep.control.Control.Copy;
 import org.skep.control.Events;
 import org.skep.control.HostAccessGuard;
+import org.skep.control.Images;
 import org.skep.control.LocalTasks;
+import org.skep.control.Stacks;
 import org.skep.control.access.Principal;
+import org.skep.control.access.UserRules;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.LocalEvents;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodDispatcher;
 import org.skep.control.server.authz.HostAccessPolicy;
+import org.skep.control.server.authz.StackView;
 import org.skep.control.server.cluster.ImageOperations;
 import org.skep.control.server.cluster.PluginOperations;
 import org.skep.control.server.cluster.UpgradeOperations;
@@ -26,8 +32,10 @@ import org.skep.control.server.exec.TaskAccessOperations;
 import org.skep.control.server.service.ServiceWatches;
 import org.skep.control.support.DynamicReference;
 import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Names;
 import org.skep.protocol.Task;
 import org.skep.store.Store;
+import org.skep.store.View;
 
 /** The parts of this manager that the gRPC service and the client of the Control API use. */
 @Component(service = LocalControl.class)
@@ -89,8 +97,37 @@ public final class LocalControl {
         return upgrades;
     }
 
-    public ImageOperations images() {
-        return images;
+    public Images images(StackScope scope) {
+        return scope.isLimited() ? new LimitedImages(images, store, scope) : images;
+    }
+
+    /** Returns a user's stacks, according to this manager's copy of the state. */
+    public StackScope scopeOf(String user) {
+        return store.findStore()
+                .flatMap(present -> present.view().cluster())
+                .map(cluster -> UserRules.scope(cluster.getAccess(), user))
+                .orElse(StackScope.ALL);
+    }
+
+    /** Whether a user with this scope may see the event. */
+    public boolean isVisible(Events.Event event, StackScope scope) {
+        if (scope.includes(event.stack())) {
+            return true;
+        }
+        View visible = StackView.of(store.localView(), scope);
+        return switch (event.type()) {
+            case "node" -> true;
+            // A later version has no labels, and its event has the ID of the first version.
+            case "secret" -> visible.secrets().get(event.id()).isPresent();
+            case "config" -> visible.configs().get(event.id()).isPresent();
+            case "plugin" ->
+                visible.services().all().stream()
+                        .flatMap(service -> Stream.of(
+                                Names.of(service),
+                                Stacks.nameOf(service.getSpec().getAnnotations())))
+                        .anyMatch(name -> name.equals(event.attributes().get("name")));
+            default -> false;
+        };
     }
 
     public Events events() {
@@ -124,20 +161,25 @@ public final class LocalControl {
      *
      * @param localSetting reports whether operators are restricted; used on a node without a store, such as a worker
      */
-    public HostAccessGuard hostAccess(BooleanSupplier localSetting) {
-        return new LocalHostAccessGuard(store, Principal.current(), () -> store.findStore()
-                .map(Store::view)
-                .filter(view -> view.cluster().isPresent())
-                .map(view -> new HostAccessPolicy(view).restrictsOperators())
-                .orElseGet(localSetting::getAsBoolean));
+    public HostAccessGuard hostAccess(BooleanSupplier localSetting, StackScope scope) {
+        return new LocalHostAccessGuard(
+                store,
+                Principal.current(),
+                scope,
+                () -> scope.isLimited()
+                        || store.findStore()
+                                .map(Store::view)
+                                .filter(view -> view.cluster().isPresent())
+                                .map(view -> new HostAccessPolicy(view).restrictsOperators())
+                                .orElseGet(localSetting::getAsBoolean));
     }
 
     public void awaitIndex(long index) throws InterruptedException {
         store.awaitIndex(index);
     }
 
-    public LocalTasks localTasks() {
-        return new StoredTasks(store.localView().tasks());
+    public LocalTasks localTasks(StackScope scope) {
+        return new StoredTasks(StackView.of(store.localView(), scope).tasks());
     }
 
     /** Returns the equal task from this manager's store if there is one, and otherwise the given task. */

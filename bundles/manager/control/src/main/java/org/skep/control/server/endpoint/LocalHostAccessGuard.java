@@ -2,11 +2,14 @@ package org.skep.control.server.endpoint;
 
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.skep.api.command.StackScope;
+import org.skep.api.runtime.SwarmImageName;
 import org.skep.control.HostAccessGuard;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.authz.HostAccessPolicy;
+import org.skep.control.server.authz.ImagePolicy;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Task;
 
@@ -16,7 +19,8 @@ import org.skep.protocol.Task;
  *
  * @param restricted whether the swarm restricts operators
  */
-public record LocalHostAccessGuard(ManagerStore store, Optional<Principal> caller, BooleanSupplier restricted)
+public record LocalHostAccessGuard(
+        ManagerStore store, Optional<Principal> caller, StackScope scope, BooleanSupplier restricted)
         implements HostAccessGuard {
 
     @Override
@@ -35,22 +39,40 @@ public record LocalHostAccessGuard(ManagerStore store, Optional<Principal> calle
 
     /**
      * A build counts as host access, because it can use the host's network and can replace the image of a privileged
-     * service.
+     * service. The build of a limited user can do neither.
      */
     @Override
     public void buildImage(String name) {
+        if (scope.isLimited()) {
+            scope.require(name);
+            return;
+        }
         restrictedCaller()
                 .ifPresent(user -> user.require(Permission.HOST_ACCESS, () -> "building the image of " + name));
     }
 
     @Override
+    public void readImage(String image) {
+        if (scope.isLimited()) {
+            new ImagePolicy(store.localView(), scope).checkRead(image);
+        }
+    }
+
+    @Override
+    public void storeImage(SwarmImageName image) {
+        if (scope.isLimited()) {
+            new ImagePolicy(store.localView(), scope).checkStore(image);
+        }
+    }
+
+    @Override
     public void modifyTask(Task task) {
-        caller.ifPresent(user -> new HostAccessPolicy(store.localView()).checkTask(user, task));
+        caller.ifPresent(user -> new HostAccessPolicy(store.localView(), scope).checkTask(user, task));
     }
 
     @Override
     public void readFiles(Task task) {
-        restrictedCaller().ifPresent(user -> new HostAccessPolicy(store.localView()).checkTask(user, task));
+        restrictedCaller().ifPresent(user -> new HostAccessPolicy(store.localView(), scope).checkTask(user, task));
     }
 
     private Optional<Principal> restrictedCaller() {

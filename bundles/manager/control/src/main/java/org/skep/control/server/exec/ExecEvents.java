@@ -6,6 +6,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.skep.api.text.Secrecy;
 import org.skep.control.Events.Event;
+import org.skep.control.Stacks;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
 import org.skep.protocol.Task;
@@ -29,7 +30,7 @@ public record ExecEvents(Task task, ExecStart command, Requester by) {
         }
         Map<String, String> attributes = new TreeMap<>(event.attributes());
         attributes.put(COMMAND, Secrecy.withoutArguments(command));
-        return new Event(event.time(), event.type(), event.action(), event.id(), attributes);
+        return new Event(event.time(), event.type(), event.action(), event.id(), attributes, event.stack());
     }
 
     public Event started(Instant now) {
@@ -44,7 +45,7 @@ public record ExecEvents(Task task, ExecStart command, Requester by) {
     }
 
     private Event event(Instant now, String action, Map<String, String> attributes) {
-        return new Event(now, "task", action, task.getId(), attributes);
+        return new Event(now, "task", action, task.getId(), attributes, Stacks.nameOf(task.getServiceAnnotations()));
     }
 
     private Map<String, String> attributes() {

@@ -110,7 +110,8 @@ public final class TaskAccessOperations implements ControlMethods {
         Task task = start.getAttach()
                 ? TaskOperations.find(view, start.getTaskId())
                 : findRunningTask(view, start.getTaskId());
-        CallAuthorization.current().ifPresent(call -> new HostAccessPolicy(view).checkTask(call.check(view), task));
+        CallAuthorization.current().ifPresent(call -> new HostAccessPolicy(store.localView(), call.scope(view))
+                .checkTask(call.check(view), task));
         ExecStart command = start.toBuilder().setTaskId(task.getId()).build();
         Inbox<FromNode> responses = new Inbox<>();
         MessageSink<ToNode> nodeRequests = store.broker()

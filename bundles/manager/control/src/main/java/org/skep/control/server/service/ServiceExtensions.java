@@ -27,6 +27,7 @@ import org.skep.control.plugin.PluginService;
 import org.skep.control.plugin.PluginServices;
 import org.skep.control.plugin.ServiceOptions;
 import org.skep.control.server.ManagerStore;
+import org.skep.control.server.authz.CallAuthorization;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.LabelPorts;
 import org.skep.protocol.Service;
@@ -107,13 +108,14 @@ public final class ServiceExtensions implements ServiceOptions {
      * @param removed selects the existing services that the same change removes
      */
     public void validate(ManagerStore store, List<ServiceSpec> specs, Predicate<ServiceSpec> removed) {
+        authorize(store, specs);
         for (PluginService<ServiceExtension> extension : extensions.all()) {
             List<ServiceOption> options = options(extension);
             List<ServiceSpec> withOption =
                     specs.stream().filter(spec -> hasAnyOption(spec, options)).toList();
             if (!withOption.isEmpty()) {
                 store.requireLeader();
-                View view = store.view();
+                View view = store.unfilteredView();
                 for (ServiceSpec spec : withOption) {
                     if (isChanged(spec, view)) {
                         check(extension, spec, new LazyList(() -> others(spec, specs, removed, view)));
@@ -122,6 +124,30 @@ public final class ServiceExtensions implements ServiceOptions {
             }
         }
         checkReservedPorts(store, specs, removed);
+    }
+
+    /** Lets each extension check the options that a user who is limited to stacks sets. Also applies to rollbacks. */
+    public void authorize(ManagerStore store, List<ServiceSpec> specs) {
+        if (CallAuthorization.current().isEmpty()
+                || !ManagerStore.callerScope(store.localView()).isLimited()) {
+            return;
+        }
+        store.requireLeader();
+        View view = store.unfilteredView();
+        LimitedOptions limited = new LimitedOptions(view, ManagerStore.callerScope(view));
+        for (ServiceSpec spec : specs) {
+            limited.checkDeclared(spec, all());
+            for (PluginService<ServiceExtension> extension : extensions.all()) {
+                if (hasAnyOption(spec, options(extension))) {
+                    extension
+                            .start(service -> {
+                                service.authorize(limited.change(spec));
+                                return spec;
+                            })
+                            .getOrCancel();
+                }
+            }
+        }
     }
 
     /**

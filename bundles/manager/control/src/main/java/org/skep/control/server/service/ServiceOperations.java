@@ -179,7 +179,11 @@ public final class ServiceOperations implements ControlMethods {
                 .get(id)
                 .filter(service -> service.getMeta().getVersion().getIndex() == version)
                 .map(service -> target(view, service, revision).getSpec())
-                .ifPresent(spec -> extensions.checkReservedPorts(store, List.of(spec), other -> false));
+                .map(List::of)
+                .ifPresent(specs -> {
+                    extensions.authorize(store, specs);
+                    extensions.checkReservedPorts(store, specs, other -> false);
+                });
         return readBack(store.update(tx -> {
             Service service = getAtVersion(tx, id, version);
             Revision target = target(tx, service, revision);

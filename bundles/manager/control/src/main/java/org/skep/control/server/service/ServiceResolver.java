@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.skep.api.SkepException;
+import org.skep.control.server.authz.StackView;
 import org.skep.control.server.content.ContentReferenceResolver;
 import org.skep.control.server.network.NetworkAttachmentValidator;
 import org.skep.control.support.ReferenceResolver;
@@ -30,7 +31,8 @@ public final class ServiceResolver {
      *     version
      * @throws SkepException {@code NOT_FOUND}, {@code AMBIGUOUS}, {@code INVALID_NETWORK} or {@code INVALID_FILE}
      */
-    public static ServiceSpec resolve(ServiceSpec spec, ServiceSpec before, View view) {
+    public static ServiceSpec resolve(ServiceSpec spec, ServiceSpec before, View state) {
+        View view = StackView.visiblePart(state);
         List<NetworkAttachmentConfig> attachments =
                 spec.getTask().getNetworksCount() > 0 ? spec.getTask().getNetworksList() : spec.getNetworksList();
         ServiceSpec.Builder resolved = spec.toBuilder().clearNetworks();

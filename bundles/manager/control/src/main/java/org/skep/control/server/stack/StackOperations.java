@@ -133,6 +133,7 @@ public final class StackOperations implements ControlMethods {
         if (request.rollbackTo() == 0) {
             extensions.validate(store, request.spec().getServicesList(), service -> isPruned(service, request));
         } else {
+            extensions.authorize(store, request.spec().getServicesList());
             extensions.checkReservedPorts(
                     store, request.spec().getServicesList(), service -> isPruned(service, request));
         }

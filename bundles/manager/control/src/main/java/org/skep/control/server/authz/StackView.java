@@ -1,0 +1,156 @@
+package org.skep.control.server.authz;
+
+import com.google.protobuf.Message;
+import java.util.HashSet;
+import java.util.Set;
+import org.skep.api.command.StackScope;
+import org.skep.api.network.PredefinedNetworks;
+import org.skep.control.Stacks;
+import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.StoredContent;
+import org.skep.protocol.Annotations;
+import org.skep.protocol.Config;
+import org.skep.protocol.Network;
+import org.skep.protocol.Secret;
+import org.skep.protocol.Service;
+import org.skep.protocol.TaskSpec;
+import org.skep.protocol.Volume;
+import org.skep.protocol.revision.Revision;
+import org.skep.store.Kind;
+import org.skep.store.Revisions;
+import org.skep.store.Table;
+import org.skep.store.TaskTable;
+import org.skep.store.View;
+import org.skep.store.volume.VolumeUse;
+
+/**
+ * The state as a user who is limited to stacks sees it: the nodes, the predefined networks, the objects of the user's
+ * stacks, and the objects outside any stack that the user's services already use.
+ *
+ * <p>An object belongs to the stack in its stored label. {@link LimitedTransaction} keeps a limited user from setting
+ * or removing the label of another stack.
+ */
+public final class StackView implements ForwardingView {
+
+    private final View view;
+    private final StackScope scope;
+
+    /** Computed on first use, because most objects belong to a stack. */
+    private volatile Set<Reference> references;
+
+    private record Reference(Kind kind, String id) {}
+
+    private StackView(View view, StackScope scope) {
+        this.view = view;
+        this.scope = scope;
+    }
+
+    public static View of(View view, StackScope scope) {
+        return scope.isLimited() ? new StackView(view, scope) : view;
+    }
+
+    public static StackScope scopeOf(View view) {
+        return view instanceof StackView limited ? limited.scope : StackScope.ALL;
+    }
+
+    /** Returns the part of a transaction's state that the transaction's user may refer to. */
+    public static View visiblePart(View view) {
+        return view instanceof LimitedTransaction tx ? of(tx.delegate(), tx.scope()) : view;
+    }
+
+    @Override
+    public View delegate() {
+        return view;
+    }
+
+    @Override
+    public Table<Service> services() {
+        return new FilteredTable<>(
+                view.services(), service -> isOwn(service.getSpec().getAnnotations()));
+    }
+
+    @Override
+    public TaskTable tasks() {
+        return new FilteredTable.OfTasks(view.tasks(), task -> isOwn(task.getServiceAnnotations()));
+    }
+
+    @Override
+    public Table<Network> networks() {
+        return new FilteredTable<>(
+                view.networks(),
+                network -> network.getSpec().getIngress()
+                        || network.getSpec().getAnnotations().containsLabels(PredefinedNetworks.LABEL)
+                        || isVisible(network.getSpec().getAnnotations(), Kind.NETWORK, network.getId()));
+    }
+
+    @Override
+    public Table<Volume> volumes() {
+        return new FilteredTable<>(
+                view.volumes(), volume -> isOwn(volume.getSpec().getAnnotations()) || isMountedOutsideStack(volume));
+    }
+
+    @Override
+    public Table<Secret> secrets() {
+        return contents(ContentKind.SECRET);
+    }
+
+    @Override
+    public Table<Config> configs() {
+        return contents(ContentKind.CONFIG);
+    }
+
+    /** Only the first version of a secret or config has labels. */
+    private <T extends Message> Table<T> contents(ContentKind<T> kind) {
+        Table<T> table = kind.table().apply(view);
+        return new FilteredTable<>(table, version -> table.get(
+                        StoredContent.firstVersionId(kind.read().apply(version).id()))
+                .map(kind.read())
+                .filter(first -> isVisible(first.annotations(), kind.kind(), first.id()))
+                .isPresent());
+    }
+
+    @Override
+    public Table<Revision> revisions() {
+        return new FilteredTable<>(
+                view.revisions(),
+                revision -> revision.getServiceId().isEmpty()
+                        ? scope.includes(Revisions.stackOf(revision))
+                        : services().get(revision.getServiceId()).isPresent());
+    }
+
+    private boolean isOwn(Annotations annotations) {
+        return scope.includes(Stacks.nameOf(annotations));
+    }
+
+    private boolean isVisible(Annotations annotations, Kind kind, String id) {
+        return Stacks.nameOf(annotations).isEmpty()
+                ? references().contains(new Reference(kind, id))
+                : isOwn(annotations);
+    }
+
+    private boolean isMountedOutsideStack(Volume volume) {
+        return Stacks.nameOf(volume.getSpec().getAnnotations()).isEmpty()
+                && services().all().stream().anyMatch(service -> new VolumeUse(view).isMountedBy(service, volume));
+    }
+
+    private Set<Reference> references() {
+        Set<Reference> known = references;
+        if (known != null) {
+            return known;
+        }
+        Set<Reference> all = new HashSet<>();
+        for (Service service : services().all()) {
+            TaskSpec task = service.getSpec().getTask();
+            task.getNetworksList().forEach(network -> all.add(new Reference(Kind.NETWORK, network.getTarget())));
+
+            for (ContentKind<?> kind : ContentKind.ALL) {
+                kind.references()
+                        .apply(task.getContainer())
+                        .forEach(content ->
+                                all.add(new Reference(kind.kind(), StoredContent.firstVersionId(content.id()))));
+            }
+        }
+        references = all;
+        return all;
+    }
+}

@@ -1,0 +1,85 @@
+package org.skep.ingress.route;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.swarm.LimitedChange;
+import org.skep.api.swarm.ServiceDefinition;
+import org.skep.api.swarm.SwarmView;
+
+/** Keeps a user who is limited to stacks from the host names and secrets of other stacks. */
+public final class LimitedRoutes {
+
+    private LimitedRoutes() {}
+
+    /** The user's stacks keep the addresses and secrets that they already have. */
+    public static void check(LimitedChange change, SwarmView view) {
+        List<Route> own = routes(change.ownServices()).toList();
+        List<Route> others = Stream.concat(routes(change.otherServices()), IngressSettings.dashboard(view).stream())
+                .toList();
+        // Validation reports an invalid route, and the proxy ignores such a route.
+        for (Route route : routes(List.of(change.service())).toList()) {
+            if (own.stream().noneMatch(kept -> kept.address().equals(route.address()))
+                    && others.stream().anyMatch(other -> overlap(route.host(), other.host()))) {
+                throw SkepException.user(
+                        ErrorCodes.FORBIDDEN,
+                        "service " + change.service().name() + ": the host name " + route.host()
+                                + " is in use outside your stacks",
+                        "choose another host name, or ask an admin to add the route");
+            }
+            for (String secret : secrets(route).toList()) {
+                if (!change.usableSecret().test(secret)
+                        && own.stream().flatMap(LimitedRoutes::secrets).noneMatch(secret::equals)) {
+                    throw SkepException.state(
+                            ErrorCodes.NOT_FOUND,
+                            "service " + change.service().name() + ": no such secret: " + secret,
+                            "use a secret of the service's stack");
+                }
+            }
+        }
+    }
+
+    /** Whether the route belongs to a service that the view's user may see. */
+    public static boolean isVisible(Site.Binding binding, SwarmView view) {
+        return !view.scope().isLimited() || view.service(binding.serviceId()).isPresent();
+    }
+
+    /** Returns the host names and addresses whose routes all belong to the view's user. */
+    public static Set<String> targets(SwarmView view) {
+        List<Site> sites = Site.stored(view);
+        Set<String> targets = new HashSet<>(Maintenance.targetsOf(sites));
+        sites.stream()
+                .flatMap(site -> site.bindings().stream())
+                .filter(binding -> !isVisible(binding, view))
+                .forEach(binding -> targets.removeAll(Maintenance.targetsOf(binding.route())));
+        return targets;
+    }
+
+    /** An exact route takes requests from a wildcard route, and shares the wildcard's certificate. */
+    private static boolean overlap(String host, String other) {
+        return host.equals(other)
+                || Route.wildcardOf(host).equals(other)
+                || Route.wildcardOf(other).equals(host);
+    }
+
+    private static Stream<String> secrets(Route route) {
+        return Stream.of(
+                        route.tls().map(Tls::secret).orElse(""), route.options().authSecret())
+                .filter(secret -> !secret.isEmpty());
+    }
+
+    private static Stream<Route> routes(List<ServiceDefinition> services) {
+        return services.stream()
+                .flatMap(service -> service.values(Route.OPTION).stream())
+                .flatMap(text -> {
+                    try {
+                        return Stream.of(RouteParser.parse(text));
+                    } catch (SkepException e) {
+                        return Stream.empty();
+                    }
+                });
+    }
+}
