@@ -6,6 +6,8 @@ import sys
 from html import escape
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+import psycopg2
+
 from database import transaction
 
 
@@ -31,6 +33,13 @@ def add_order(product_id):
 
 class Handler(BaseHTTPRequestHandler):
     timeout = 5
+
+    def handle_one_request(self):
+        try:
+            super().handle_one_request()
+        except psycopg2.Error:
+            self.send_error(500)
+            raise
 
     def do_GET(self):
         if self.path == "/":

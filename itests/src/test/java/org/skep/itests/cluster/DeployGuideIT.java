@@ -10,13 +10,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.Distribution;
 import org.skep.itests.ProcessRunner.Result;
+import org.skep.itests.cluster.support.HostGitServer;
 import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.BackgroundProcess;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
@@ -33,10 +36,14 @@ class DeployGuideIT {
     private static final Pattern COMMANDS = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
     private static final Duration SECTION_TIMEOUT = Duration.ofMinutes(5);
 
+    private static final String VISITS =
+            "while sleep 0.2; do curl -sk --noproxy '*' $(seq -f 'https://shop.localhost/#%g' 5) >/dev/null; done";
+
     private final VirtualHost manager = hosts.get(1);
     private final VirtualHost worker = hosts.get(2);
     private final Path project = manager.home().resolve("shop");
     private final Path backups = manager.home().resolve("backups");
+    private HostGitServer git;
 
     @Test
     void guideWorksAsWritten() throws IOException {
@@ -67,6 +74,25 @@ class DeployGuideIT {
         assertThat(follow("Open the site").expectSuccess()).contains("Honey: 2 ordered");
         follow("Restore the database").expectSuccess();
         awaitPage("Honey: 1 ordered");
+
+        follow("Deploy from Git").expectSuccess();
+        Set<String> fromGit = swarm.awaitRunning("shop_web", 3);
+        try (BackgroundProcess visitors =
+                BackgroundProcess.start(manager.command(BackgroundProcess.killedOnEof(List.of("sh", "-c", VISITS))))) {
+            assertThat(follow("Push a bad release").expect(1).err())
+                    .containsPattern(
+                            "commit \\w{7} was rolled back: shop_web: .* the new tasks failed 100.0% .* most errors at /");
+        }
+        assertThat(swarm.awaitRunning("shop_web", 3)).isEqualTo(fromGit);
+        assertThat(swarm.skep("stack history shop")).containsPattern("local +\\w{7} +\\w+ +Rolled back");
+        awaitPage("Honey: 1 ordered");
+    }
+
+    @AfterEach
+    void stopGitServer() {
+        if (git != null) {
+            git.close();
+        }
     }
 
     private SwarmFixture prepareHosts() throws IOException {
@@ -80,18 +106,23 @@ class DeployGuideIT {
         String example = Distribution.sources().resolve("examples/shop").toString();
         manager.run("cp", "-R", example, project.toString()).expectSuccess();
         Files.createDirectory(backups);
+        git = HostGitServer.start(manager);
         return SwarmFixture.of(List.of(manager), List.of(worker));
     }
 
     /** Runs the commands of one section on the manager, until a command fails. */
     private Result follow(String heading) throws IOException {
-        String commands = commandsOf(heading).replace("/mnt/backups", backups.toString());
+        String commands = commandsOf(heading)
+                .replace("/mnt/backups", backups.toString())
+                .replace("git@git.example.com:acme/shop.git", git.url())
+                .replace("SHA256:FINGERPRINT", git.fingerprint());
         Path bin = Path.of(Distribution.unpack().skep()).getParent();
         List<String> command = new ArrayList<>(List.of("env", "-C", project.toString(), "-u", "DOMAIN"));
         command.add("PATH=" + bin + ":" + System.getenv("PATH"));
         command.add("SKEP_STATE_DIR=" + manager.state());
         command.add("HOME=" + manager.home());
         command.add("no_proxy=*");
+        command.addAll(git.clientVariables());
         command.addAll(List.of("sh", "-ec", commands));
         return manager.run(new byte[0], SECTION_TIMEOUT, command);
     }
@@ -100,9 +131,12 @@ class DeployGuideIT {
         String guide = Files.readString(Distribution.sources().resolve("docs/guides/deploy-an-app.md"));
         int start = guide.indexOf("\n## " + heading + "\n");
         assertThat(start).as("the position of the section " + heading).isPositive();
-        Matcher block = COMMANDS.matcher(guide.substring(start, guide.indexOf("\n## ", start + 1)));
-        assertThat(block.find()).as(heading + " has commands").isTrue();
-        return block.group(1);
+        String commands = COMMANDS.matcher(guide.substring(start, guide.indexOf("\n## ", start + 1)))
+                .results()
+                .map(block -> block.group(1))
+                .collect(Collectors.joining());
+        assertThat(commands).as("the commands of " + heading).isNotEmpty();
+        return commands;
     }
 
     /** Waits until the proxy of each host returns the text. The guide's own requests verify the certificate. */
