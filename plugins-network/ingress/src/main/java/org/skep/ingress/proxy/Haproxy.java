@@ -102,7 +102,7 @@ final class Haproxy {
         }
     }
 
-    private Optional<AdminSocket> findRunning() throws IOException {
+    Optional<AdminSocket> findRunning() throws IOException {
         for (AdminSocket socket : sockets()) {
             if (socket.isListening()) {
                 return Optional.of(socket);

@@ -73,6 +73,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private final SwarmNetworks networks;
     private final NodeConfig config;
     private final NodeTraffic traffic;
+    private final UnansweredRequests unanswered;
     private final String nodeId;
     private final String dashboardAddress;
     private final AtomicBoolean updateScheduled = new AtomicBoolean();
@@ -110,6 +111,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
             @Reference NodeConfig config,
             @Reference NodeTraffic traffic) {
         this.traffic = traffic;
+        unanswered = new UnansweredRequests(traffic);
         this.resources = resources;
         this.networks = networks;
         this.config = config;
@@ -229,6 +231,15 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         }
         if (failed || lacksLog || applied.isEmpty() && selectedSettings().isPresent()) {
             update();
+        }
+        applied.ifPresent(this::countUnanswered);
+    }
+
+    private void countUnanswered(ProxyPlan plan) {
+        try {
+            unanswered.poll(haproxy().findRunning().orElseThrow(), plan);
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Cannot read the counters of HAProxy", e);
         }
     }
 

@@ -96,6 +96,24 @@ public final class NodeTraffic implements Departure {
         });
     }
 
+    /** Counts requests that have no log line, because the task closed the connection without a response. */
+    public void addUnanswered(String route, String task, long requests) {
+        Request request = new Request(
+                System.currentTimeMillis(),
+                Request.NONE,
+                Request.NONE,
+                Request.NONE,
+                Request.NONE,
+                502,
+                0,
+                route,
+                task,
+                "");
+        for (long i = 0; i < requests; i++) {
+            counters.add(new Request.Observed(request, 0, /* connectionError= */ true, /* logged= */ false));
+        }
+    }
+
     @Override
     public void depart() {
         try {

@@ -93,7 +93,7 @@ final class EchoTask implements AutoCloseable {
                 write(connection, "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\ndata: " + name + "\n\n");
                 // Keep the response open until the client leaves.
                 in.transferTo(Writer.nullWriter());
-            } else {
+            } else if (!head.startsWith("GET /crash")) {
                 skipBody(head, in);
                 String body = name + " received " + head;
                 String status = head.startsWith("GET /fail") ? "500 Failed" : "200 OK";

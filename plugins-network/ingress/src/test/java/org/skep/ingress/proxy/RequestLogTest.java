@@ -147,4 +147,33 @@ class RequestLogTest extends HaproxyFixture {
                         "route_requests - 3.0",
                         "route_task_requests first 3.0");
     }
+
+    @Test
+    void countsUnansweredRequestsThatHaproxyDoesNotLog() throws Exception {
+        apply();
+        AdminSocket socket = new Haproxy(files).findRunning().orElseThrow();
+        UnansweredRequests unanswered = new UnansweredRequests(traffic);
+        unanswered.poll(socket, plan());
+        get("a.test", "/fail");
+        assertThat(get("a.test", "/crash")).contains("502");
+        try (Socket stream = connect(httpPort);
+                Socket kept = connect(httpPort)) {
+            EchoTask.write(stream, "POST / HTTP/1.0\r\nHost: a.test\r\nContent-Length: 1\r\n\r\n");
+            get("a.test", "/");
+            unanswered.poll(socket, plan());
+            EchoTask.write(stream, "x");
+            assertThat(EchoTask.readHead(EchoTask.reader(stream))).contains("200 OK");
+            EchoTask.write(kept, "GET / HTTP/1.1\r\nHost: a.test\r\n\r\n");
+            request(kept, "a.test", "/crash", "");
+        }
+        awaitLog(5);
+
+        Eventually.eventually("the request is counted", () -> {
+            unanswered.poll(socket, plan());
+            return counts("a.test").errors() >= 3;
+        });
+        unanswered.poll(socket, plan());
+        assertThat(counts("a.test").errors()).isEqualTo(3);
+        assertThat(counts("a.test").requests()).isEqualTo(6);
+    }
 }

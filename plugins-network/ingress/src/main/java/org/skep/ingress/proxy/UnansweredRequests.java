@@ -1,0 +1,71 @@
+package org.skep.ingress.proxy;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+import org.skep.ingress.traffic.NodeTraffic;
+
+/**
+ * Finds the requests whose task closed the connection without a response. If the client uses HTTP/2 or has sent an
+ * earlier request on its connection, HAProxy closes the request without a log line or an error count. Such a request
+ * remains only as a session of the server that has no other result. Not thread-safe.
+ */
+final class UnansweredRequests {
+    /** The columns of {@code show stat} that count the other ends of a session. One session can add to two columns. */
+    private static final List<String> RESULTS = List.of(
+            "hrsp_1xx",
+            "hrsp_2xx",
+            "hrsp_3xx",
+            "hrsp_4xx",
+            "hrsp_5xx",
+            "hrsp_other",
+            "econ",
+            "eresp",
+            "wretr",
+            "wredis",
+            "cli_abrt");
+
+    private final NodeTraffic traffic;
+    /** The sessions without a result that are already counted, by server. Null before the first poll. */
+    private Map<String, Long> counted;
+
+    UnansweredRequests(NodeTraffic traffic) {
+        this.traffic = traffic;
+    }
+
+    /** Counts the new requests. Routes that share their servers cannot be told apart, so the first route gets all. */
+    void poll(AdminSocket socket, ProxyPlan plan) throws IOException {
+        Map<String, Long> current = new HashMap<>();
+        List<String> lines = socket.run("show stat -1 4 -1").lines().toList();
+        List<String> header = List.of(lines.get(0).split(","));
+        for (String line : lines.subList(1, lines.size())) {
+            String[] fields = line.split(",", -1);
+            ToLongFunction<String> column = name -> Long.parseLong("0" + fields[header.indexOf(name)]);
+            // An open session may or may not have its result yet.
+            long atMost = column.applyAsLong("stot")
+                    - RESULTS.stream().mapToLong(column).sum();
+            long atLeast = atMost - column.applyAsLong("scur");
+            String server = fields[0] + "/" + fields[1];
+            long before = counted == null ? atMost : Math.min(counted.getOrDefault(server, 0L), atMost);
+            current.put(server, Math.max(before, atLeast));
+            if (atLeast > before) {
+                count(plan, fields[1], atLeast - before);
+            }
+        }
+        counted = current;
+    }
+
+    private void count(ProxyPlan plan, String serverName, long requests) {
+        for (RouteAction route : plan.routes().values()) {
+            for (Server server : plan.pools().getOrDefault(route.pool(), Set.of())) {
+                if (server.name().equals(serverName)) {
+                    traffic.addUnanswered(route.address(), server.taskId(), requests);
+                    return;
+                }
+            }
+        }
+    }
+}
