@@ -86,6 +86,12 @@ final class ReleaseTracker {
             // The next commit has replaced the release.
             return;
         }
+        if (result == ReleaseInfo.Result.SUPERSEDED && revision.isPresent()) {
+            stack.attemptIn(Attempt.State.DEPLOYING)
+                    .ifPresent(attempt ->
+                            state.fail(attempt, Attempt.State.FAILED, "another deploy replaced the release"));
+            return;
+        }
         boolean rolledBack = result == ReleaseInfo.Result.ROLLED_BACK;
         if (result != ReleaseInfo.Result.FAILED && !rolledBack) {
             state.put(SyncState.DEPLOYED, new Deployed(release.commit()));

@@ -289,4 +289,14 @@ class SyncControllerTest {
         assertThatThrownBy(() -> git.add(Map.of("--git", "git@example.com:shop", "--git-host-key", "x")))
                 .hasMessageContaining("'x' is not a fingerprint");
     }
+
+    @Test
+    void aCommitThatAManualDeployReplacesIsNotDeployed() {
+        git.pushAndPoll("c2", "canary");
+        swarm.deployStack(STACK, "", GitFixture.web("manual"));
+        git.finishRelease();
+
+        assertThat(git.state()).isEqualTo("failed c1 c2");
+        assertThat(git.stack().error()).endsWith("another deploy replaced the release");
+    }
 }
