@@ -33,14 +33,21 @@ record ErrorComparison(long newRequests, long newErrors, long oldRequests, doubl
         for (Period period : oldestFirst.values()) {
             total = total.plus(period);
             overlapping += total.newRequests() > 0 ? period.oldRequests() : 0;
-            latestShare = period.oldRequests() > 0 ? share(period.oldErrors(), period.oldRequests()) : latestShare;
+            latestShare =
+                    period.oldRequests() > 0 ? share((double) period.oldErrors(), period.oldRequests()) : latestShare;
             expectedErrors += period.newRequests() * latestShare;
         }
         return new ErrorComparison(
                 total.newRequests(),
                 total.newErrors(),
                 Math.max(overlapping, Math.min(total.oldRequests(), MAX_EARLIER_REQUESTS)),
-                Math.max(share(expectedErrors, total.newRequests()), share(total.oldErrors(), total.oldRequests())));
+                Math.max(
+                        share(expectedErrors, total.newRequests()),
+                        share((double) total.oldErrors(), total.oldRequests())));
+    }
+
+    private double newShare() {
+        return share((double) newErrors, newRequests);
     }
 
     private static double share(double part, long whole) {
@@ -49,7 +56,7 @@ record ErrorComparison(long newRequests, long newErrors, long oldRequests, doubl
 
     /** Whether the new tasks' share is higher by more than the margin, and by more than chance (a G-test). */
     boolean exceeds(double marginPercent) {
-        double newShare = share(newErrors, newRequests);
+        double newShare = newShare();
         double pooled = share(newErrors + oldShare * oldRequests, newRequests + oldRequests);
         return newErrors >= MIN_ERRORS
                 && 100 * (newShare - oldShare) > marginPercent
@@ -66,7 +73,7 @@ record ErrorComparison(long newRequests, long newErrors, long oldRequests, doubl
         return String.format(
                 Locale.ROOT,
                 "the new tasks failed %.1f%% of %d requests, and the old tasks %.1f%% of %d",
-                100 * share(newErrors, newRequests),
+                100 * newShare(),
                 newRequests,
                 100 * oldShare,
                 oldRequests);

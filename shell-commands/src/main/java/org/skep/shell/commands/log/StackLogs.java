@@ -2,6 +2,7 @@ package org.skep.shell.commands.log;
 
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -43,7 +44,7 @@ public final class StackLogs implements ShellCommand {
     private boolean deploy;
 
     @Reference(policy = ReferencePolicy.DYNAMIC)
-    private volatile List<StackSource> sources = List.of();
+    private final List<StackSource> sources = new CopyOnWriteArrayList<>();
 
     private final Control control;
     private final InstantSource clock;

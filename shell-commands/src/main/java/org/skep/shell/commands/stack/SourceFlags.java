@@ -24,12 +24,13 @@ final class SourceFlags {
 
     private static final Set<String> UNSUPPORTED_FLAGS = Set.of("--dry-run");
 
-    private final CommandSpec command;
-    private final List<StackSource> sources;
+    private CommandSpec command;
+    private List<StackSource> sources = List.of();
     private final List<StackSource> declared = new ArrayList<>();
 
     /** Adds the flags to the command. Omits a source if one of the source's flags is in use. */
-    SourceFlags(CommandSpec command, List<StackSource> sources) {
+    void declare(CommandSpec command, List<StackSource> sources) {
+        declared.clear();
         this.command = command;
         this.sources = List.copyOf(sources);
         for (StackSource source : this.sources) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -106,9 +107,9 @@ public final class StackDeploy implements ShellCommand, DynamicFlags {
     private boolean buildIfNeeded;
 
     @Reference(policy = ReferencePolicy.DYNAMIC)
-    private volatile List<StackSource> sources = List.of();
+    private final List<StackSource> sources = new CopyOnWriteArrayList<>();
 
-    private SourceFlags sourceFlags;
+    private final SourceFlags sourceFlags = new SourceFlags();
 
     private final Control control;
     private final ServiceOptions serviceOptions;
@@ -140,7 +141,7 @@ public final class StackDeploy implements ShellCommand, DynamicFlags {
 
     @Spec
     void command(CommandSpec spec) {
-        sourceFlags = new SourceFlags(spec, sources);
+        sourceFlags.declare(spec, sources);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -41,7 +42,7 @@ public final class StackLs implements ShellCommand {
     private record Row(String name, long services) {}
 
     @Reference(policy = ReferencePolicy.DYNAMIC)
-    private volatile List<StackSource> sources = List.of();
+    private final List<StackSource> sources = new CopyOnWriteArrayList<>();
 
     private final Control control;
 

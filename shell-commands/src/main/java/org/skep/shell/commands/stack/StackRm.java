@@ -4,6 +4,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -50,7 +51,7 @@ public final class StackRm implements ShellCommand {
     private boolean detach;
 
     @Reference(policy = ReferencePolicy.DYNAMIC)
-    private volatile List<StackSource> sources = List.of();
+    private final List<StackSource> sources = new CopyOnWriteArrayList<>();
 
     private final Control control;
     private final InstantSource clock;
