@@ -25,6 +25,10 @@ class DashboardIT {
         node.start();
         node.init();
         node.skep("plugin set alerts resolve-delay=0s").expectSuccess();
+        // Without a notifier, a slow poll delays the next poll by a thousand times its duration. This notifier gets no
+        // messages.
+        node.skep("notifier create idle --type webhook --stack none --url http://127.0.0.1:9/")
+                .expectSuccess();
         node.skep("service create --detach --name lost --constraint node.labels.zone==moon x sleep 60")
                 .expectSuccess();
         String logScript = "while :; do echo '" + MARKUP + "'; sleep 1; done";
