@@ -198,7 +198,7 @@ public final class StackOperations implements ControlMethods {
                 deployment.withCurrentImages(exclusions.servicesToDeploy(spec, deployment.hasNewContent())),
                 /* rollback= */ request.rollbackTo() != 0);
         if (request.prune()) {
-            pruner.removeUnused(spec);
+            pruner.removeUnused(spec, request.rollbackTo());
         }
         List<StackChange> changes = deployment.changes();
         if (releases.isRollingBack() || changes.stream().anyMatch(change -> change.getAction() != Action.NONE)) {

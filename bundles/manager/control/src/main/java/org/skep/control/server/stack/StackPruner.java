@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,8 +18,11 @@ import org.skep.control.server.network.NetworkReaper;
 import org.skep.control.server.network.NetworkUsage;
 import org.skep.control.server.secret.ContentWriter;
 import org.skep.control.server.service.ServiceWriter;
+import org.skep.protocol.Annotations;
+import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
+import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
@@ -27,6 +31,7 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.store.Kind;
+import org.skep.store.Revisions;
 import org.skep.store.Transaction;
 
 /**
@@ -61,8 +66,10 @@ record StackPruner(StackMembers members, Transaction tx, Consumer<StackChange> o
     /**
      * Removes the objects that are not in the specification and not in use. The previous specification of a service
      * counts as a use.
+     *
+     * @param rollbackTo the revision that a rollback restores; 0 for a deploy
      */
-    void removeUnused(StackSpec kept) {
+    void removeUnused(StackSpec kept, long rollbackTo) {
         Set<String> networks = kept.getNetworksList().stream()
                 .map(spec -> spec.getAnnotations().getName())
                 .collect(Collectors.toSet());
@@ -71,26 +78,32 @@ record StackPruner(StackMembers members, Transaction tx, Consumer<StackChange> o
                 .filter(network -> currentAndPreviousSpecs().noneMatch(new NetworkUsage(network, tx)::isUsedBy))
                 .filter(network -> new NetworkUsage(network, tx).containers().isEmpty())
                 .forEach(this::removeNetwork);
-        removeUnused(
-                ContentKind.SECRET,
-                kept.getSecretsList().stream()
-                        .map(spec -> spec.getAnnotations().getName())
-                        .toList());
-        removeUnused(
-                ContentKind.CONFIG,
-                kept.getConfigsList().stream()
-                        .map(spec -> spec.getAnnotations().getName())
-                        .toList());
+        removeUnused(ContentKind.SECRET, isRemovable(kept, rollbackTo, stack -> stack.getSecretsList().stream()
+                .map(SecretSpec::getAnnotations)));
+        removeUnused(ContentKind.CONFIG, isRemovable(kept, rollbackTo, stack -> stack.getConfigsList().stream()
+                .map(ConfigSpec::getAnnotations)));
     }
 
-    private <T extends Message> void removeUnused(ContentKind<T> kind, Collection<String> kept) {
+    /** A rollback undoes only deploys. A secret that a user has added, such as the password of a route, has no other copy. */
+    private Predicate<String> isRemovable(
+            StackSpec kept, long rollbackTo, Function<StackSpec, Stream<Annotations>> contents) {
+        Set<String> keptNames = contents.apply(kept).map(Annotations::getName).collect(Collectors.toSet());
+        Set<String> deployedLater = Revisions.of(tx, Revisions.ofStack(members.stack())).stream()
+                .filter(revision -> revision.getNumber() > rollbackTo)
+                .flatMap(revision -> contents.apply(revision.getStack()))
+                .map(Annotations::getName)
+                .collect(Collectors.toSet());
+        return name -> !keptNames.contains(name) && (rollbackTo == 0 || deployedLater.contains(name));
+    }
+
+    private <T extends Message> void removeUnused(ContentKind<T> kind, Predicate<String> removable) {
         ContentReader<T> contents = new ContentReader<>(kind, tx);
         Set<String> used = currentAndPreviousSpecs()
                 .flatMap(spec -> contents.referencedVersionIds(spec.getTask()))
                 .map(StoredContent::firstVersionId)
                 .collect(Collectors.toSet());
         members.contents(kind).stream()
-                .filter(content -> !kept.contains(content.name()) && !used.contains(content.id()))
+                .filter(content -> removable.test(content.name()) && !used.contains(content.id()))
                 .forEach(content -> remove(kind, content));
     }
 

@@ -653,4 +653,21 @@ class StackOperationsTest {
         assertThat(manager.store.view().networks().all()).isEmpty();
         leaving.close();
     }
+
+    @Test
+    void rollbackKeepsUnusedConfigThatNoDeployHasAdded() {
+        deploy(shop());
+        deploy(shop().toBuilder()
+                .addConfigs(ConfigSpec.newBuilder()
+                        .setAnnotations(named("shop_deployed"))
+                        .setData(ByteString.copyFromUtf8("a")))
+                .build());
+        ContentOperations.configs(manager.access)
+                .create(ConfigSpec.newBuilder()
+                        .setAnnotations(named("shop_manual"))
+                        .setData(ByteString.copyFromUtf8("b"))
+                        .build());
+
+        assertThat(describeChanges(stacks.rollback("shop", 0, ANN, false))).containsExactly("REMOVE shop_deployed");
+    }
 }
