@@ -81,7 +81,6 @@ public final class TestService {
         return new TestService(changed);
     }
 
-    /** Reserves CPUs for each task. A node has 64 CPUs. */
     /** Sets {@code --update-failure-action}: {@code pause}, {@code continue} or {@code rollback}. */
     public TestService failureAction(String action) {
         ServiceSpec.Builder changed = spec.toBuilder();
@@ -102,6 +101,7 @@ public final class TestService {
         return new TestService(changed);
     }
 
+    /** Reserves CPUs for each task. A node has 64 CPUs. */
     public TestService reserveCpus(double cpus) {
         ServiceSpec.Builder changed = spec.toBuilder();
         changed.getTaskBuilder().getResourcesBuilder().getReservationsBuilder().setNanoCpus(Math.round(cpus * 1e9));
