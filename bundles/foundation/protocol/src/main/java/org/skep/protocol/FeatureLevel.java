@@ -48,6 +48,9 @@ public final class FeatureLevel {
     /** The first level that has users who are limited to stacks. */
     public static final int LIMITED_USERS = 3;
 
+    /** The first level that has backups of the whole swarm, and restore tests. */
+    public static final int SWARM_BACKUPS = 3;
+
     private FeatureLevel() {}
 
     /** Returns the lowest level of the managers among these nodes, but at most {@link #KNOWN}. */

@@ -28,6 +28,7 @@ public record VolumeBackupSummary(Volume volume) {
     public static String noun(VolumeBackupRun run) {
         return switch (run.getOperationCase()) {
             case RESTORE -> "restore";
+            case VERIFY -> "restore test";
             case FORGET -> "snapshot deletion";
             case BACKUP, OPERATION_NOT_SET -> "backup";
         };

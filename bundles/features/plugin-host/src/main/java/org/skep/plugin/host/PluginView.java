@@ -13,6 +13,7 @@ import org.skep.api.swarm.NodeInfo;
 import org.skep.api.swarm.ReleaseInfo;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Setting;
@@ -101,6 +102,15 @@ class PluginView implements SwarmView {
     @Override
     public List<ReleaseInfo> releases() {
         return ReleaseInfos.of(view);
+    }
+
+    @Override
+    public RestoreMode restoreMode() {
+        return switch (view.cluster().orElse(Cluster.getDefaultInstance()).getRestoreMode()) {
+            case NOT_RESTORING -> RestoreMode.NONE;
+            case RESTORING -> RestoreMode.RESTORING;
+            case REHEARSAL, UNRECOGNIZED -> RestoreMode.REHEARSAL;
+        };
     }
 
     @Override

@@ -124,7 +124,9 @@ final class BackupRunner implements Runnable {
 
     private void backUp(VolumeBackupPolicy policy) throws InterruptedException {
         Node node = new BackupNodes(store.view()).withData(volume(), "");
-        VolumeBackupStep.Builder step = step(policy.getTarget(), volumeName).setKeep(policy.getKeep());
+        VolumeBackupStep.Builder step = step(policy.getTarget(), volumeName)
+                .setKeep(policy.getKeep())
+                .setSwarmBackupId(policy.getSwarmBackupId());
         // An unusable target must fail the backup before any task stops.
         showStep("opening the repository");
         call(node, step.setAction(VolumeBackupStep.Action.PREPARE), this::checkNotEnded);

@@ -1,10 +1,8 @@
 package org.skep.volumes.backup;
 
 import com.google.protobuf.ByteString;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -19,7 +17,6 @@ import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.control.support.ControlErrors;
-import org.skep.control.support.ErrorValues;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Ids;
@@ -33,15 +30,12 @@ import org.skep.protocol.volume.CreateBackupTargetRequest;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.store.Kind;
 import org.skep.store.View;
+import org.skep.volumes.restic.TargetSyntax;
 
 /** Serves the Control API calls for backup targets. */
 @Component
 public record BackupTargetOperations(ManagerStore store) implements ControlMethods {
     private static final int MAX_TARGET_BYTES = 64 * 1024;
-    private static final Pattern REPOSITORY = Pattern.compile("(/|sftp:[^-\\p{Cntrl}]|s3:[^\\p{Cntrl}])[^\\p{Cntrl}]*");
-    private static final Pattern URL_WITH_PASSWORD = Pattern.compile("^s3:[^@]*@|^sftp://[^/@]*:[^/@]*@");
-    private static final Pattern OPTION = Pattern.compile("[a-z0-9]+\\.[a-z0-9-]+");
-    private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*=[^\\x00]*");
 
     @Activate
     public BackupTargetOperations(@Reference ManagerStore store) {
@@ -71,7 +65,8 @@ public record BackupTargetOperations(ManagerStore store) implements ControlMetho
                 .clearVariableNames()
                 .clearCreatedAt()
                 .build();
-        validate(target);
+        NameValidator.checkFileLike("backup target", target.getName());
+        TargetSyntax.validate(target);
         String secretName = BackupTargets.secretName(target.getName());
         store.update(tx -> {
             if (tx.secrets().named(secretName).isPresent()) {
@@ -80,7 +75,14 @@ public record BackupTargetOperations(ManagerStore store) implements ControlMetho
             StoredBackupTarget stored = StoredBackupTarget.newBuilder()
                     .setTarget(target)
                     .setPassword(password(tx, request.getPasswordSecret()))
-                    .putAllVariables(variables(tx, request.getEnvSecret()))
+                    .putAllVariables(
+                            request.getEnvSecret().isEmpty()
+                                    ? Map.of()
+                                    : TargetSyntax.variables(
+                                            read(tx, request.getEnvSecret())
+                                                    .lines()
+                                                    .toList(),
+                                            "secret " + request.getEnvSecret()))
                     .build();
             if (stored.getSerializedSize() > MAX_TARGET_BYTES) {
                 throw invalid("the backup target and its secrets exceed " + MAX_TARGET_BYTES + " bytes", "");
@@ -115,27 +117,6 @@ public record BackupTargetOperations(ManagerStore store) implements ControlMetho
         });
     }
 
-    private static void validate(BackupTarget target) {
-        NameValidator.checkFileLike("backup target", target.getName());
-        // Check this first, because the next message repeats the repository.
-        if (URL_WITH_PASSWORD.matcher(target.getRepository()).find()) {
-            throw invalid(
-                    "the repository must not contain credentials", "use --env-secret for S3, and an SSH key for SFTP");
-        }
-        if (!REPOSITORY.matcher(target.getRepository()).matches()) {
-            throw invalid(
-                    "invalid repository \"" + ErrorValues.sanitize(target.getRepository()) + "\"",
-                    "use an absolute path, sftp:USER@HOST:PATH or s3:URL/BUCKET");
-        }
-        target.getOptionsMap().forEach((key, value) -> {
-            if (!OPTION.matcher(key).matches() || value.indexOf('\0') >= 0) {
-                throw invalid(
-                        "invalid restic option \"" + ErrorValues.sanitize(key) + "\"",
-                        "\"restic options\" lists the options");
-            }
-        });
-    }
-
     /** Strips white space, as restic does with a password file. */
     private static String password(View view, String secret) {
         String password = read(view, secret).strip();
@@ -143,28 +124,6 @@ public record BackupTargetOperations(ManagerStore store) implements ControlMetho
             throw invalid("secret " + secret + " does not contain a password", "the password must be text");
         }
         return password;
-    }
-
-    private static Map<String, String> variables(View view, String secret) {
-        Map<String, String> variables = new HashMap<>();
-        List<String> lines =
-                secret.isEmpty() ? List.of() : read(view, secret).lines().toList();
-        for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i).strip();
-            if (line.isEmpty() || line.startsWith("#")) {
-                continue;
-            }
-            String position = "line " + (i + 1) + " of secret " + secret;
-            if (!VARIABLE.matcher(line).matches()) {
-                throw invalid(position + " is not NAME=VALUE", "");
-            }
-            if (line.startsWith("RESTIC_PASSWORD") || line.startsWith("RESTIC_REPOSITORY")) {
-                throw invalid(position + " sets the password or repository", "use --password-secret and --repository");
-            }
-            int separator = line.indexOf('=');
-            variables.put(line.substring(0, separator), line.substring(separator + 1));
-        }
-        return variables;
     }
 
     private static String read(View view, String secret) {

@@ -6,6 +6,8 @@ import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.shell.commands.value.DurationConverter;
+import org.skep.shell.commands.volume.RetentionOptions;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Mixin for the flags that set how a volume is backed up. */
@@ -37,37 +39,11 @@ public final class BackupPolicyOptions {
             description = "Time limit of a backup (default 1h in mode stop, otherwise 24h)")
     private com.google.protobuf.Duration timeout;
 
-    @Option(names = "--keep-last", paramLabel = "N", description = "Keep the newest N snapshots")
-    private Integer keepLast;
-
-    @Option(names = "--keep-hourly", paramLabel = "N", description = "Keep one snapshot for each of N hours")
-    private Integer keepHourly;
-
-    @Option(names = "--keep-daily", paramLabel = "N", description = "Keep one snapshot for each of N days")
-    private Integer keepDaily;
-
-    @Option(names = "--keep-weekly", paramLabel = "N", description = "Keep one snapshot for each of N weeks")
-    private Integer keepWeekly;
-
-    @Option(names = "--keep-monthly", paramLabel = "N", description = "Keep one snapshot for each of N months")
-    private Integer keepMonthly;
-
-    @Option(names = "--keep-yearly", paramLabel = "N", description = "Keep one snapshot for each of N years")
-    private Integer keepYearly;
+    @Mixin
+    private RetentionOptions retention = new RetentionOptions();
 
     boolean isSet() {
-        return Stream.<Object>of(
-                        target,
-                        mode,
-                        before,
-                        timeout,
-                        keepLast,
-                        keepHourly,
-                        keepDaily,
-                        keepWeekly,
-                        keepMonthly,
-                        keepYearly)
-                .anyMatch(value -> value != null);
+        return Stream.<Object>of(target, mode, before, timeout).anyMatch(value -> value != null) || retention.isSet();
     }
 
     /** Changes only the settings whose flags are given. */
@@ -77,12 +53,7 @@ public final class BackupPolicyOptions {
         ifSet(before, value -> policy.clearBefore()
                 .addAllBefore(value.isBlank() ? List.<String>of() : List.of("sh", "-c", value)));
         ifSet(timeout, value -> policy.setTimeout(value));
-        ifSet(keepLast, count -> policy.getKeepBuilder().setLast(count));
-        ifSet(keepHourly, count -> policy.getKeepBuilder().setHourly(count));
-        ifSet(keepDaily, count -> policy.getKeepBuilder().setDaily(count));
-        ifSet(keepWeekly, count -> policy.getKeepBuilder().setWeekly(count));
-        ifSet(keepMonthly, count -> policy.getKeepBuilder().setMonthly(count));
-        ifSet(keepYearly, count -> policy.getKeepBuilder().setYearly(count));
+        retention.applyTo(policy);
         return policy.build();
     }
 

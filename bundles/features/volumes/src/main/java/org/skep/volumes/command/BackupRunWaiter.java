@@ -48,6 +48,7 @@ record BackupRunWaiter(Control control, Session session, Volume volume) {
     private static String describeFailure(VolumeBackupRun run) {
         return switch (run.getOperationCase()) {
             case RESTORE -> "cannot restore volume ";
+            case VERIFY -> "cannot verify the backup of volume ";
             case FORGET -> "cannot delete the snapshots of volume ";
             case BACKUP, OPERATION_NOT_SET -> "cannot back up volume ";
         };

@@ -6,7 +6,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
-import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
@@ -17,6 +16,7 @@ import org.skep.control.access.Permission;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.CreateBackupTargetRequest;
 import org.skep.shell.commands.completion.SecretNames;
+import org.skep.volumes.restic.TargetSyntax;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -73,14 +73,10 @@ public final class BackupTargetCreate implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        BackupTarget.Builder target = BackupTarget.newBuilder().setName(name).setRepository(repository);
-        for (String option : options) {
-            int separator = option.indexOf('=');
-            if (separator < 0) {
-                throw SkepException.user("INVALID_ARGUMENT", "--opt " + option + " has no value", "use KEY=VALUE");
-            }
-            target.putOptions(option.substring(0, separator), option.substring(separator + 1));
-        }
+        BackupTarget.Builder target = BackupTarget.newBuilder()
+                .setName(name)
+                .setRepository(repository)
+                .putAllOptions(TargetSyntax.options(options));
         control.leader()
                 .call(leader -> leader.createBackupTarget(CreateBackupTargetRequest.newBuilder()
                         .setTarget(target)

@@ -20,6 +20,8 @@ import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeMarker;
+import org.skep.volumes.restic.DownloadedSnapshots;
+import org.skep.volumes.restic.ResticRepository;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,7 +87,10 @@ final class VolumeBackupHandler {
             }
             case SAVE -> {
                 Path directory = directories.existing(volume);
-                result.mergeFrom(repository.save(directory, new MarkerFile(directory).seriesForBackup()));
+                result.mergeFrom(repository.save(
+                        directory,
+                        new MarkerFile(directory).seriesForBackup(),
+                        step.getSwarmBackupId().isEmpty() ? List.of() : List.of(step.getSwarmBackupId())));
             }
             case FORGET ->
                 repository.forget(
@@ -112,8 +117,10 @@ final class VolumeBackupHandler {
         long size = repository.restoredSize(id);
         StagingDirectory staging = StagingDirectory.forRestore(directories.createIfMissing(volume));
         try {
-            staging.reset("the snapshot", size);
-            repository.restore(id, staging.path());
+            if (!DownloadedSnapshots.claim(directories, id, staging)) {
+                staging.reset("the snapshot", size);
+                repository.restore(id, staging.path());
+            }
             staging.completeDownload();
         } catch (IOException | InterruptedException | RuntimeException e) {
             staging.delete();

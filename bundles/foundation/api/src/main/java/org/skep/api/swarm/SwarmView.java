@@ -39,6 +39,9 @@ public interface SwarmView {
 
     ManagerHealth managers();
 
+    /** A change of the mode calls all controllers and watches. */
+    RestoreMode restoreMode();
+
     /** Returns why the drain of a node cannot move a volume, by the volume's name; empty if no move has failed. */
     Map<String, String> drainFailures(String nodeId);
 

@@ -1,4 +1,4 @@
-package org.skep.volumes.node;
+package org.skep.volumes.restic;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -17,8 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
@@ -28,13 +26,17 @@ import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeSnapshot;
 
-/** The restic repository of one volume. Works with restic 0.14 and later. */
-final class ResticRepository {
+/** The restic repository of one volume, or of the swarm's state. Works with restic 0.14 and later. */
+public final class ResticRepository {
     /** The host name of all snapshots, so that a series continues if the volume moves. */
     private static final String HOST = "skep";
 
     private static final String SERIES_TAG = "series-";
-    private static final Pattern SERIES_IN_TAGS = Pattern.compile("(?:^|,)" + SERIES_TAG + "([0-9a-z]+)");
+
+    /** Replaces the series tag in a backup of the swarm, so that a volume's own retention ignores the snapshot. */
+    private static final String SWARM_SERIES_TAG = "swarm-series-";
+
+    private static final String SWARM_BACKUP_TAG = "swarm-backup-";
 
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(40);
     private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(5);
@@ -42,6 +44,7 @@ final class ResticRepository {
     /** The leader limits the time of long commands, and cancels the request. */
     private static final Duration NO_TIMEOUT = Duration.ofDays(365);
 
+    private static final String DUMP = "dump";
     private static final int STATUS_INCOMPLETE = 3;
     private static final Path ROOT = Path.of("/");
 
@@ -52,7 +55,7 @@ final class ResticRepository {
 
     private record Result(int status, ResticOutput output) {}
 
-    ResticRepository(String program, Path cache, StoredBackupTarget target, String volume) {
+    public ResticRepository(String program, Path cache, StoredBackupTarget target, String volume) {
         this.program = program;
         this.cache = cache;
         this.target = target;
@@ -61,13 +64,13 @@ final class ResticRepository {
     }
 
     /** Returns the snapshots, oldest first; empty if the repository does not exist. */
-    Optional<List<VolumeSnapshot>> snapshots() throws InterruptedException {
+    public Optional<List<VolumeSnapshot>> snapshots() throws InterruptedException {
         String base = target.getTarget().getRepository();
         if (base.startsWith("/") && !Files.isDirectory(Path.of(base))) {
             // restic would create the directory, for example in place of a file system that is not mounted.
             throw SkepException.state(
                     "BACKUP_TARGET_UNREACHABLE",
-                    "the directory " + base + " of backup target " + name() + " does not exist",
+                    "the directory " + base + ofTarget() + " does not exist",
                     "create or mount the directory on that node");
         }
         Result result = run(ROOT, OPEN_TIMEOUT, List.of("snapshots", "--json", "--no-lock", "--host", HOST));
@@ -76,7 +79,10 @@ final class ResticRepository {
             return Optional.of(output.result().stream()
                     .map(fields -> VolumeSnapshot.newBuilder()
                             .setId(fields.get("id"))
-                            .setSeries(series(fields.getOrDefault("tags", "")))
+                            .setSeries(Stream.concat(tags(fields, SERIES_TAG), tags(fields, SWARM_SERIES_TAG))
+                                    .findFirst()
+                                    .orElse(""))
+                            .addAllSwarmBackupIds(tags(fields, SWARM_BACKUP_TAG).toList())
                             .setTime(Times.timestamp(
                                     OffsetDateTime.parse(fields.get("time")).toInstant()))
                             .build())
@@ -87,8 +93,10 @@ final class ResticRepository {
         if (output.contains("wrong password")) {
             throw SkepException.state(
                     "BACKUP_WRONG_PASSWORD",
-                    "the password of backup target " + name() + " does not open the repository " + location,
-                    "create the target again with the repository's password");
+                    "the password" + ofTarget() + " does not open the repository " + location,
+                    ofTarget().isEmpty()
+                            ? "use the password of the backup target"
+                            : "create the target again with the repository's password");
         }
         if (output.contains("unable to open config file")
                 && (output.contains("does not exist") || output.contains("config: no such file or directory"))) {
@@ -97,13 +105,14 @@ final class ResticRepository {
         throw unreachable(output.reason());
     }
 
-    private static String series(String tags) {
-        Matcher tag = SERIES_IN_TAGS.matcher(tags);
-        return tag.find() ? tag.group(1) : "";
+    private static Stream<String> tags(Map<String, String> snapshot, String prefix) {
+        return Stream.of(snapshot.getOrDefault("tags", "").split(","))
+                .filter(tag -> tag.matches(prefix + "[0-9a-z]+"))
+                .map(tag -> tag.substring(prefix.length()));
     }
 
     /** Creates the repository if necessary, removes stale locks, and checks that a backup can lock the repository. */
-    void prepare() throws InterruptedException {
+    public void prepare() throws InterruptedException {
         if (snapshots().isEmpty()) {
             open("init");
         } else {
@@ -134,7 +143,11 @@ final class ResticRepository {
     }
 
     /** Saves the directory itself instead of its entries, so that its owner and mode are saved too. */
-    VolumeBackupStepResult save(Path directory, String series) throws InterruptedException {
+    public VolumeBackupStepResult save(Path directory, String series, List<String> swarmBackupIds)
+            throws InterruptedException {
+        List<String> tags =
+                new ArrayList<>(List.of((swarmBackupIds.isEmpty() ? SERIES_TAG : SWARM_SERIES_TAG) + series));
+        swarmBackupIds.forEach(id -> tags.add(SWARM_BACKUP_TAG + id));
         // The JSON output of restic 0.14 leaves out why a file could not be read.
         Result result = run(
                 directory.getParent(),
@@ -144,7 +157,7 @@ final class ResticRepository {
                         "--host",
                         HOST,
                         "--tag",
-                        SERIES_TAG + series,
+                        String.join(",", tags),
                         "--",
                         directory.getFileName().toString()));
         ResticOutput output = result.output();
@@ -168,10 +181,19 @@ final class ResticRepository {
     }
 
     /** Applies the retention to one series. Other series may be the only backups of data that was lost. */
-    void forget(SnapshotRetention keep, String series) throws InterruptedException {
+    public void forget(SnapshotRetention keep, String series) throws InterruptedException {
+        forgetTagged(keep, SERIES_TAG + series);
+    }
+
+    /** Like {@link #forget}, for the snapshots that are parts of backups of the swarm. */
+    public void forgetSwarmBackups(SnapshotRetention keep, String series) throws InterruptedException {
+        forgetTagged(keep, SWARM_SERIES_TAG + series);
+    }
+
+    private void forgetTagged(SnapshotRetention keep, String tag) throws InterruptedException {
         // By default restic also groups by path, which differs between nodes.
-        List<String> arguments = new ArrayList<>(
-                List.of("forget", "--prune", "--host", HOST, "--tag", SERIES_TAG + series, "--group-by", "host"));
+        List<String> arguments =
+                new ArrayList<>(List.of("forget", "--prune", "--host", HOST, "--tag", tag, "--group-by", "host"));
         new TreeMap<>(Map.of(
                         "last", keep.getLast(),
                         "hourly", keep.getHourly(),
@@ -187,27 +209,38 @@ final class ResticRepository {
         require(arguments);
     }
 
-    void delete(List<String> ids) throws InterruptedException {
+    public void delete(List<String> ids) throws InterruptedException {
         open("unlock");
         require(Stream.concat(Stream.of("forget", "--prune", "--"), ids.stream())
                 .toList());
     }
 
-    long restoredSize(String id) throws InterruptedException {
+    public long restoredSize(String id) throws InterruptedException {
         return Long.parseLong(require(List.of("stats", "--json", "--no-lock", "--mode", "restore-size", id))
                 .field("total_size")
                 .orElse("0"));
     }
 
     /** Takes no lock, so that neither the lock of a lost host nor read-only credentials prevent a restore. */
-    void restore(String id, Path destination) throws InterruptedException {
+    public void restore(String id, Path destination, String... onlyPaths) throws InterruptedException {
         List<String> arguments =
                 new ArrayList<>(List.of("restore", "--no-lock", "--verify", "--target", destination.toString(), id));
+        Stream.of(onlyPaths).forEach(path -> arguments.add("--include=" + path));
         // restic 0.17.1 and later remove the attributes that a snapshot lacks, which SELinux forbids for its labels.
         if (require(List.of("restore", "--help")).contains("--exclude-xattr")) {
             arguments.add("--exclude-xattr=security.selinux");
         }
         require(arguments);
+    }
+
+    /** Checks the index and the directories of all snapshots, and that all data files exist. Writes nothing. */
+    public void check() throws InterruptedException {
+        require(List.of("check", "--no-lock"));
+    }
+
+    /** Reads and authenticates all data of a snapshot, without storing the data. */
+    public void read(String id) throws InterruptedException {
+        require(List.of(DUMP, "--no-lock", id, "/"));
     }
 
     private ResticOutput require(List<String> arguments) throws InterruptedException {
@@ -221,7 +254,8 @@ final class ResticRepository {
     private Result run(Path workingDirectory, Duration timeout, List<String> arguments) throws InterruptedException {
         Process process = start(workingDirectory, arguments);
         ResticOutput output = new ResticOutput();
-        Thread reader = new Thread(() -> readOutput(process.getInputStream(), output), "skep-restic-output");
+        InputStream messages = printsData(arguments) ? process.getErrorStream() : process.getInputStream();
+        Thread reader = new Thread(() -> readOutput(messages, output), "skep-restic-output");
         reader.setDaemon(true);
         try {
             reader.start();
@@ -242,14 +276,22 @@ final class ResticRepository {
         }
     }
 
+    private static boolean printsData(List<String> arguments) {
+        return arguments.get(0).equals(DUMP);
+    }
+
     /** No credential is an argument, because every user of the host can read arguments. */
     private Process start(Path workingDirectory, List<String> arguments) {
         List<String> command = new ArrayList<>(
                 List.of(program, "--password-file=/dev/stdin", "--cache-dir=" + cache, "--cleanup-cache"));
         target.getTarget().getOptionsMap().forEach((key, value) -> command.add("--option=" + csv(key + "=" + value)));
         command.addAll(arguments);
-        ProcessBuilder builder =
-                new ProcessBuilder(command).directory(workingDirectory.toFile()).redirectErrorStream(true);
+        ProcessBuilder builder = new ProcessBuilder(command).directory(workingDirectory.toFile());
+        if (printsData(arguments)) {
+            builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        } else {
+            builder.redirectErrorStream(true);
+        }
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith("RESTIC_"));
         environment.putAll(target.getVariablesMap());
@@ -294,7 +336,7 @@ final class ResticRepository {
     private SkepException unreachable(String reason) {
         return SkepException.state(
                 "BACKUP_TARGET_UNREACHABLE",
-                "cannot open the repository " + location + " of backup target " + name() + ": " + reason,
+                "cannot open the repository " + location + ofTarget() + ": " + reason,
                 "check the target's address and credentials from that node");
     }
 
@@ -309,7 +351,9 @@ final class ResticRepository {
                 "");
     }
 
-    private String name() {
-        return target.getTarget().getName();
+    /** A restore on a new host has a location, but no named target. */
+    private String ofTarget() {
+        String name = target.getTarget().getName();
+        return name.isEmpty() ? "" : " of backup target " + name;
     }
 }

@@ -1,4 +1,4 @@
-package org.skep.volumes.node;
+package org.skep.volumes.restic;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;

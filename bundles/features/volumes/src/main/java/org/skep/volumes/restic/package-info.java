@@ -1,0 +1,7 @@
+/** Runs restic. */
+@Version("0.1.0")
+@Export(attribute = "x-internal:=true")
+package org.skep.volumes.restic;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
