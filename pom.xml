@@ -48,6 +48,7 @@
     <module>bundles/features/events</module>
     <module>bundles/features/logs</module>
     <module>bundles/features/volumes</module>
+    <module>bundles/features/backups</module>
     <module>bundles/features/images</module>
     <module>bundles/features/jobs</module>
     <module>bundles/features/image-updates</module>
@@ -273,6 +274,11 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.volumes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.backups</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

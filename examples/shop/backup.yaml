@@ -2,7 +2,7 @@ volumes:
   data:
     x-skep:
       backup:
-        target: offsite
-        schedule: "0 3 * * *"
         mode: stop
-        keep: {daily: 7, weekly: 4}
+        verify: >-
+          echo 'SELECT count(*) FROM orders' |
+          setpriv --reuid $$(stat -c %u $$PGDATA) postgres --single -c exit_on_error=on shop

@@ -165,6 +165,7 @@
         <include>org.skep:org.skep.history</include>
         <include>org.skep:org.skep.alerts</include>
         <include>org.skep:org.skep.ingress</include>
+        <include>org.skep:org.skep.backups</include>
         <include>org.skep:org.skep.builds</include>
         <include>org.skep:org.skep.compose.projects</include>
         <include>org.skep:org.skep.provisioning</include>

@@ -22,6 +22,7 @@ class FeatureBundlesIT {
     /** One command of each bundle. */
     private static final Map<String, String> COMMANDS = Map.of(
             "org.skep.volumes",
+            "org.skep.backups",
             "volume snapshots data",
             "org.skep.plugin.host",
             "plugin ps org.skep.jobs",

@@ -11,6 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.ProcessRunner;
+import org.skep.itests.cluster.support.S3Server;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.BackgroundProcess;
 import org.skep.itests.hosts.VirtualHost;
@@ -29,25 +30,13 @@ class VolumeBackupsIT {
 
     @Test
     void restoresServiceAfterItsHostIsLost() throws IOException {
-        BackgroundProcess s3 = startS3();
-        try (s3) {
+        try (S3Server s3 = S3Server.start(manager)) {
             createService();
-            createTarget("s3", "s3:http://" + manager.address() + ":8333/backups --env-secret s3 -o s3.region=local");
+            s3.awaitReady();
+            createTarget("s3", s3.location() + " --env-secret s3 -o s3.region=local");
             backUpOverSftp();
             backUpToDirectory();
 
-            // The S3 server lists objects before it can store them.
-            SwarmFixture.eventually(
-                    "the S3 server is ready",
-                    () -> manager.run(
-                                            "curl",
-                                            "-sf",
-                                            "--noproxy",
-                                            "*",
-                                            "http://" + manager.address() + ":9333/dir/assign")
-                                    .out()
-                                    .contains("\"fid\"")
-                            && manager.skep("volume snapshots data --target s3").status() == 0);
             Set<String> tasks = swarm.awaitRunning("db", 1);
             String snapshot = swarm.skep(
                             "volume backup data --target s3 --mode stop --before 'echo dumped >/data/dump'")
@@ -82,8 +71,8 @@ class VolumeBackupsIT {
     private void createService() {
         hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
         swarm = SwarmFixture.of(List.of(manager), List.of(worker));
-        createSecret("password", "hunter2\n");
-        createSecret("s3", "AWS_ACCESS_KEY_ID=skep\nAWS_SECRET_ACCESS_KEY=s3-secret-key\n");
+        swarm.createSecret("password", "hunter2\n");
+        swarm.createSecret("s3", S3Server.CREDENTIALS);
         swarm.skep("node update --label-add db=1 host2");
         swarm.skep("service create --detach --name db --constraint node.labels.db==1 --stop-signal KILL"
                 + " --mount type=volume,source=data,target=/data busybox sleep 90013");
@@ -143,30 +132,9 @@ class VolumeBackupsIT {
                 .isEqualTo("first");
     }
 
-    private BackgroundProcess startS3() throws IOException {
-        manager.run("weed", "version").expectSuccess();
-        Path config = Files.writeString(home.resolve("s3.json"), """
-                {"identities": [{"name": "skep", "actions": ["Admin", "Read", "Write", "List"],
-                  "credentials": [{"accessKey": "skep", "secretKey": "s3-secret-key"}]}]}
-                """);
-        return startServer(
-                "weed",
-                "exec weed server -ip=%s -dir=%s -s3 -s3.config=%s"
-                                .formatted(manager.address(), Files.createDirectory(home.resolve("s3")), config)
-                        + " -s3.port.iceberg=0 -s3.localSocket=/run/s3.sock -filer.localSocket=/run/filer.sock"
-                        + " -master.telemetry=false -master.volumeSizeLimitMB=16 -volume.max=50 -volume.minFreeSpace=0");
-    }
-
     private BackgroundProcess startServer(String name, String script) {
         String logged = "exec >" + home.resolve(name + ".log") + " 2>&1; " + script;
         return BackgroundProcess.start(manager.command(BackgroundProcess.killedOnEof(List.of("sh", "-c", logged))));
-    }
-
-    private void createSecret(String name, String value) {
-        manager.skepd()
-                .shell()
-                .run("secret create " + name + " -", value, SwarmFixture.TIMEOUT)
-                .expectSuccess();
     }
 
     private void createTarget(String name, String repositoryAndFlags) {

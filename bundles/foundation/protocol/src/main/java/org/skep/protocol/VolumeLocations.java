@@ -141,10 +141,11 @@ public final class VolumeLocations {
                 .build();
     }
 
-    /** Makes the node's data the only current data. */
+    /** Makes the node's data the only current data, which also ends the wait for a restore. */
     public static Volume switchedTo(Volume volume, Node node, VolumeData data) {
         return with(withoutCurrent(volume), location(node, VolumeLocation.State.CURRENT, data)).toBuilder()
                 .setSearched(true)
+                .clearPendingRestore()
                 .build();
     }
 
@@ -155,5 +156,10 @@ public final class VolumeLocations {
                 .setState(state)
                 .setData(data)
                 .build();
+    }
+
+    /** Returns whether the tasks that mount the volume are kept stopped. */
+    public static boolean stopsTasks(Volume volume) {
+        return volume.getLock().getStopsTasks() || volume.hasPendingRestore();
     }
 }

@@ -25,4 +25,10 @@ public interface Backups {
      *     an object that cannot be restored
      */
     List<StackChange> restore(Backup backup, boolean dryRun, Requester by);
+
+    /**
+     * Like {@link #restore}, for one stack. Also removes the stack's newer services, and makes each volume that has a
+     * pending restore in the backup wait for that restore.
+     */
+    List<StackChange> restoreStack(String stack, Backup backup, boolean dryRun, Requester by);
 }

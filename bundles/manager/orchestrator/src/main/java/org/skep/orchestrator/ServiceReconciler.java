@@ -28,6 +28,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
 import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;
@@ -161,7 +162,7 @@ final class ServiceReconciler implements Reconciler {
     private void volumeChanged(View view, Volume before, Volume after) {
         boolean mayStopTasks = before != null
                 && after != null
-                && (after.getLock().getStopsTasks() && !before.getLock().getStopsTasks()
+                && (VolumeLocations.stopsTasks(after) && !VolumeLocations.stopsTasks(before)
                         || DrainRules.hasFailed(after) && !DrainRules.hasFailed(before)
                         || after.getSpec().getRelocate() != before.getSpec().getRelocate());
         if (mayStopTasks) {

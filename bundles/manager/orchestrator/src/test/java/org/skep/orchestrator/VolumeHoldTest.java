@@ -12,6 +12,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.volume.PendingRestore;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeLock;
@@ -84,6 +85,13 @@ class VolumeHoldTest {
             tx.update(node.build());
         });
         swarm.settle();
+        assertReplaced(task);
+    }
+
+    @Test
+    void pendingRestoreReplacesTask() {
+        Task task = runTask(RestartPolicy.RestartCondition.NONE);
+        changeVolume(volume -> volume.setPendingRestore(PendingRestore.getDefaultInstance()));
         assertReplaced(task);
     }
 }

@@ -352,4 +352,12 @@ public final class SwarmFixture {
             return Optional.empty();
         }
     }
+
+    public void createSecret(String name, String value) {
+        anyManager()
+                .skepd()
+                .shell()
+                .run("secret create " + name + " -", value, TIMEOUT)
+                .expectSuccess();
+    }
 }

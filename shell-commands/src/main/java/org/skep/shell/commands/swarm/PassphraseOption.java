@@ -2,6 +2,7 @@ package org.skep.shell.commands.swarm;
 
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
+import org.skep.api.swarm.SecretValue;
 import org.skep.shell.commands.TextFile;
 import org.skep.store.backup.Passphrase;
 import picocli.CommandLine.Option;
@@ -25,6 +26,21 @@ public final class PassphraseOption {
                         .map(Passphrase::of)
                         .orElseThrow(() -> SkepException.user(
                                 "NO_INPUT", file + " is empty", "its first line must be the passphrase"));
+    }
+
+    boolean isSet() {
+        return !file.isEmpty();
+    }
+
+    /** Returns the password of a backup target, which is the whole file, as it is the whole secret of the target. */
+    SecretValue getPassword(Session session) throws InterruptedException {
+        String text = file.isEmpty()
+                ? session.secret("Password of the backup target: ")
+                : String.join("\n", TextFile.lines(session, file, MAX_FILE_SIZE));
+        if (text.isBlank()) {
+            throw SkepException.user("NO_INPUT", "the password is empty", "use the password of the backup target");
+        }
+        return new SecretValue(text.strip());
     }
 
     /** Prompts twice on a terminal, because a typo would make the backup unreadable. */

@@ -5,6 +5,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
@@ -13,6 +14,9 @@ import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.shell.commands.feature.TargetBackupOptions;
+import org.skep.shell.commands.feature.TargetBackups;
+import org.skep.shell.feature.Features;
 import org.skep.store.backup.Backup;
 import org.skep.store.backup.BackupFile;
 import picocli.CommandLine.Command;
@@ -20,17 +24,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code swarm backup}: writes the state needed to restore the swarm to a file encrypted with a passphrase. */
+/** {@code swarm backup}: writes the state needed to restore the swarm to an encrypted file, or the whole swarm to a backup target. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("swarm backup")
 @Needs(Permission.MANAGE_SWARM)
 @Command(
         name = "backup",
-        description = {"Back up the swarm to an encrypted file", "The backup includes the swarm's secrets and its CA."})
+        description = {
+            "Back up the whole swarm to a backup target, or its state to an encrypted file",
+            "The backup includes the swarm's secrets and its CA."
+        })
 public final class SwarmBackup implements ShellCommand {
 
-    @Parameters(paramLabel = "FILE|-", description = "File to create, or '-' for standard output")
-    private String file;
+    @Parameters(paramLabel = "FILE|-", arity = "0..1", description = "File to create, or '-' for standard output")
+    private String file = "";
 
     @Mixin
     private PassphraseOption passphraseOption = new PassphraseOption();
@@ -40,17 +47,31 @@ public final class SwarmBackup implements ShellCommand {
             description = "Verify an existing backup and print a summary of it, without writing anything")
     private boolean check;
 
+    @Mixin
+    private TargetBackupOptions target = new TargetBackupOptions();
+
+    private final Features features;
     private final Control control;
     private final NodeConfig nodeConfig;
 
     @Activate
-    public SwarmBackup(@Reference Control control, @Reference NodeConfig nodeConfig) {
+    public SwarmBackup(@Reference Control control, @Reference NodeConfig nodeConfig, @Reference Features features) {
+        this.features = features;
         this.control = control;
         this.nodeConfig = nodeConfig;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
+        if (target.isSet() ? !file.isEmpty() || check || passphraseOption.isSet() : file.isEmpty()) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT",
+                    "specify either a file, or the flags for a backup target",
+                    "for example, \"swarm backup --target NAME\" or \"swarm backup FILE\"");
+        }
+        if (target.isSet()) {
+            return features.call(TargetBackups.class, "swarm backup --target", backups -> backups.run(target, session));
+        }
         if (check) {
             return Outcome.text(describe(read(session, file, passphraseOption)));
         }

@@ -5,6 +5,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
@@ -15,8 +16,11 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.Confirmation;
+import org.skep.shell.commands.feature.TargetRestoreOptions;
+import org.skep.shell.commands.feature.TargetRestores;
 import org.skep.shell.commands.service.Requesters;
 import org.skep.shell.commands.stack.StackChanges;
+import org.skep.shell.feature.Features;
 import org.skep.store.backup.Backup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,13 +36,16 @@ import picocli.CommandLine.Parameters;
         description = {
             "Restore a swarm from a backup",
             "A node that is not in a swarm becomes the first manager of the restored swarm. In the"
-                    + " swarm that the backup was taken from, services, networks, volumes, secrets and configs"
+                    + " swarm that a file was taken from, services, networks, volumes, secrets and configs"
                     + " are restored, and objects created since the backup are kept."
         })
 public final class SwarmRestore implements ShellCommand {
 
-    @Parameters(paramLabel = "FILE|-", description = "File written by \"swarm backup\", or '-' for standard input")
-    private String file;
+    @Parameters(
+            paramLabel = "FILE|-",
+            arity = "0..1",
+            description = "File written by \"swarm backup\", or '-' for standard input")
+    private String file = "";
 
     @Mixin
     private PassphraseOption passphrase = new PassphraseOption();
@@ -54,21 +61,47 @@ public final class SwarmRestore implements ShellCommand {
     @Option(names = "--dry-run", description = "Show the changes without applying them")
     private boolean dryRun;
 
+    @Mixin
+    private TargetRestoreOptions target = new TargetRestoreOptions();
+
+    private final Features features;
     private final Swarm swarm;
     private final Control control;
 
     @Activate
-    public SwarmRestore(@Reference Swarm swarm, @Reference Control control) {
+    public SwarmRestore(@Reference Swarm swarm, @Reference Control control, @Reference Features features) {
+        this.features = features;
         this.swarm = swarm;
         this.control = control;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
+        if (file.isEmpty() ? target.repository().isEmpty() : target.isSet()) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT",
+                    "specify either a file, or --repository with its flags",
+                    "for example, \"swarm restore --repository LOCATION\" or \"swarm restore FILE\"");
+        }
+        if (file.isEmpty()) {
+            return restoreFromTarget(session);
+        }
         Backup backup = SwarmBackup.read(session, file, passphrase);
         return swarm.membership().state() == Swarm.State.INACTIVE
                 ? restoreAsNewManager(backup, session)
                 : restoreObjects(backup, session);
+    }
+
+    private Outcome restoreFromTarget(Session session) throws InterruptedException {
+        var request = new TargetRestores.Request(target, passphrase.getPassword(session), dryRun, force);
+        TargetRestores.SwarmCreator creator = state -> {
+            createSwarm(state, "State restored").forEach(session.out()::println);
+            session.out().flush();
+        };
+        return features.call(
+                TargetRestores.class,
+                "swarm restore --repository",
+                restores -> restores.run(request, creator, session));
     }
 
     private Outcome restoreAsNewManager(Backup backup, Session session) throws InterruptedException {
@@ -84,9 +117,13 @@ public final class SwarmRestore implements ShellCommand {
         if (!confirmed) {
             return Outcome.done();
         }
+        return new Outcome.Text(createSwarm(backup, "Swarm restored"));
+    }
+
+    private List<String> createSwarm(Backup backup, String headline) throws InterruptedException {
         String nodeId = swarm.restore(backup, addresses.addresses());
-        return new Outcome.Text(JoinInstructions.forFirstManager(
-                "Swarm restored: current node (" + nodeId + ") is now its manager.", control));
+        return JoinInstructions.forFirstManager(
+                headline + ": current node (" + nodeId + ") is now its manager.", control);
     }
 
     private Outcome restoreObjects(Backup backup, Session session) throws InterruptedException {

@@ -10,6 +10,7 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
+import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarm;
 import org.skep.shell.commands.testing.Fakes;
@@ -29,32 +30,39 @@ class SwarmBackupTest {
 
     @BeforeEach
     void createBackup() {
-        assertThat(run(new SwarmBackup(control, Fakes.CONFIG), "b")).isEqualTo(CONTENT);
+        assertThat(run(new SwarmBackup(control, Fakes.CONFIG, new FakeFeatures()), "b"))
+                .isEqualTo(CONTENT);
     }
 
     @Test
     void checkPrintsSummary() {
-        assertThat(run(new SwarmBackup(control, Fakes.CONFIG), "--check", "b")).isEqualTo(CONTENT);
-        session.file("key", "correct horse battery\n").typing("another passphrase");
-        assertThat(run(new SwarmBackup(control, Fakes.CONFIG), "--check", "--passphrase-file=key", "b"))
+        assertThat(run(new SwarmBackup(control, Fakes.CONFIG, new FakeFeatures()), "--check", "b"))
                 .isEqualTo(CONTENT);
-        assertThatThrownBy(() -> run(new SwarmBackup(control, Fakes.CONFIG), "--check", "b"))
+        session.file("key", "correct horse battery\n").typing("another passphrase");
+        assertThat(run(
+                        new SwarmBackup(control, Fakes.CONFIG, new FakeFeatures()),
+                        "--check",
+                        "--passphrase-file=key",
+                        "b"))
+                .isEqualTo(CONTENT);
+        assertThatThrownBy(() -> run(new SwarmBackup(control, Fakes.CONFIG, new FakeFeatures()), "--check", "b"))
                 .hasMessage("wrong passphrase for b");
         session.typing("short");
-        assertThatThrownBy(() -> run(new SwarmBackup(control, Fakes.CONFIG), "c"))
+        assertThatThrownBy(() -> run(new SwarmBackup(control, Fakes.CONFIG, new FakeFeatures()), "c"))
                 .hasMessage("the passphrase has 5 characters");
     }
 
     @Test
     void restoreMakesInactiveNodeTheManager() {
         swarm.inactive();
-        assertThat(run(new SwarmRestore(swarm, control), "--dry-run", "b")).isEqualTo(CONTENT);
-        run(new SwarmRestore(swarm, control), "b");
+        assertThat(run(new SwarmRestore(swarm, control, new FakeFeatures()), "--dry-run", "b"))
+                .isEqualTo(CONTENT);
+        run(new SwarmRestore(swarm, control, new FakeFeatures()), "b");
         assertThat(swarm.restored)
                 .as("nothing is restored without confirmation")
                 .isNull();
 
-        assertThat(run(new SwarmRestore(swarm, control), "--force", "b"))
+        assertThat(run(new SwarmRestore(swarm, control, new FakeFeatures()), "--force", "b"))
                 .startsWith("Swarm restored: current node (" + Fakes.NODE + ") is now its manager.")
                 .contains("skep swarm join --token");
         assertThat(swarm.restored.cluster().getId()).isEqualTo("cluster1");
@@ -62,18 +70,31 @@ class SwarmBackupTest {
 
     @Test
     void restorePreviewsChangesInRunningSwarm() {
-        assertThat(run(new SwarmRestore(swarm, control), "b")).isEqualTo("No change");
+        assertThat(run(new SwarmRestore(swarm, control, new FakeFeatures()), "b"))
+                .isEqualTo("No change");
         control.backups.changes.add(StackChange.newBuilder()
                 .setAction(Action.CREATE)
                 .setNoun("volume")
                 .setName("data")
                 .build());
 
-        assertThat(run(new SwarmRestore(swarm, control), "b")).isEmpty();
+        assertThat(run(new SwarmRestore(swarm, control, new FakeFeatures()), "b"))
+                .isEmpty();
         assertThat(session.stderr()).contains("+ volume data");
         assertThat(control.backups.restored).isFalse();
 
-        assertThat(run(new SwarmRestore(swarm, control), "-f", "b")).isEqualTo("Creating volume data");
+        assertThat(run(new SwarmRestore(swarm, control, new FakeFeatures()), "-f", "b"))
+                .isEqualTo("Creating volume data");
         assertThat(control.backups.restored).isTrue();
+    }
+
+    @Test
+    void fileDoesNotIgnoreTheFlagsOfTargets() {
+        swarm.inactive();
+        assertThatThrownBy(() -> run(new SwarmRestore(swarm, control, new FakeFeatures()), "-f", "--rehearse", "b"))
+                .hasMessageContaining("either a file, or --repository");
+        assertThatThrownBy(
+                        () -> run(new SwarmBackup(control, Fakes.CONFIG, new FakeFeatures()), "--schedule=@daily", "c"))
+                .hasMessageContaining("either a file, or the flags");
     }
 }

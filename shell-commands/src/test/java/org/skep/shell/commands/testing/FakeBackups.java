@@ -40,4 +40,9 @@ public final class FakeBackups implements Backups {
         restored |= !dryRun;
         return List.copyOf(changes);
     }
+
+    @Override
+    public List<StackChange> restoreStack(String stack, Backup backup, boolean dryRun, Requester by) {
+        throw new UnsupportedOperationException();
+    }
 }

@@ -88,7 +88,7 @@ final class BlobDirectory {
         return directory.resolve(hex(digest));
     }
 
-    private static String hex(String digest) {
+    static String hex(String digest) {
         return RegistryErrors.checkDigest(digest).substring(DIGEST_PREFIX.length());
     }
 

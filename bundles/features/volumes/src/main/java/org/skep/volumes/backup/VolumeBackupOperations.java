@@ -20,6 +20,7 @@ import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.volume.BackupPolicyValidator;
 import org.skep.control.server.volume.BackupTargets;
+import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ErrorValues;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.DeletionRules;
@@ -75,7 +76,9 @@ public final class VolumeBackupOperations implements ControlMethods {
     public void register(MethodBindings api) {
         api.addAction(ControlGrpc.getSetVolumeBackupPolicyMethod(), this::setPolicy);
         api.addUnary(ControlGrpc.getBackUpVolumeMethod(), call -> backUp(call.getReference(), call.getPolicy()));
-        api.addUnary(ControlGrpc.getRestoreVolumeMethod(), call -> restore(call.getReference(), call.getSelection()));
+        api.addUnary(
+                ControlGrpc.getRestoreVolumeMethod(),
+                call -> restore(call.getReference(), call.getSelection(), call.getPending()));
         api.addUnary(
                 ControlGrpc.getForgetVolumeSnapshotsMethod(), call -> forget(call.getReference(), call.getDeletion()));
         api.addAction(ControlGrpc.getCancelVolumeBackupMethod(), call -> cancel(call.getReference()));
@@ -115,8 +118,15 @@ public final class VolumeBackupOperations implements ControlMethods {
     }
 
     public VolumeBackupRun restore(String reference, SnapshotSelection requested) {
+        return restore(reference, requested, false);
+    }
+
+    private VolumeBackupRun restore(String reference, SnapshotSelection requested, boolean onlyIfPending) {
         return store.update(tx -> {
             Volume volume = ReferenceResolver.volume(tx, reference);
+            if (onlyIfPending && !volume.getPendingRestore().getSelection().equals(requested)) {
+                throw ControlErrors.outOfSequence("volume", Names.of(volume));
+            }
             BackupPolicyValidator.requireTracked(volume);
             SnapshotSelection.Builder selection = withDefaults(tx, volume, requested);
             BackupNodes nodes = new BackupNodes(tx);

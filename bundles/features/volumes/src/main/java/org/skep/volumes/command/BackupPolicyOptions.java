@@ -5,8 +5,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.shell.commands.completion.BackupTargetNames;
+import org.skep.shell.commands.feature.RetentionOptions;
 import org.skep.shell.commands.value.DurationConverter;
-import org.skep.shell.commands.volume.RetentionOptions;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

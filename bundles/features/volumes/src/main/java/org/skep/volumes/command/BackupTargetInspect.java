@@ -17,6 +17,7 @@ import org.skep.control.access.Permission;
 import org.skep.docker.json.VolumeBackupTree;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.shell.commands.FormatOption;
+import org.skep.shell.commands.completion.BackupTargetNames;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

@@ -14,6 +14,7 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.volume.RemoveBackupTargetRequest;
 import org.skep.shell.commands.ObjectRemover;
+import org.skep.shell.commands.completion.BackupTargetNames;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

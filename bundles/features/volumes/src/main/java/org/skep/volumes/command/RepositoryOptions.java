@@ -2,6 +2,7 @@ package org.skep.volumes.command;
 
 import org.skep.control.Control;
 import org.skep.protocol.volume.SnapshotSelection;
+import org.skep.shell.commands.completion.BackupTargetNames;
 import org.skep.shell.commands.completion.NodeNames;
 import picocli.CommandLine.Option;
 

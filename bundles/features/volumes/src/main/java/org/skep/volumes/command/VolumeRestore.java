@@ -23,6 +23,7 @@ import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.protocol.volume.VolumeSnapshotRequest;
 import org.skep.shell.commands.Confirmation;
+import org.skep.shell.commands.completion.BackupTargetNames;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.completion.VolumeNames;
 import org.skep.shell.commands.volume.VolumeCopies;

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Collection;
 import java.util.stream.Stream;
 import org.skep.agent.request.VolumeDirectories;
 import org.skep.agent.volume.StagingDirectory;
@@ -34,11 +33,10 @@ public record DownloadedSnapshots(Path directory) {
         Files.move(incomplete, directory.resolve(id));
     }
 
-    /** Deletes incomplete downloads, and the downloads of all other snapshots. */
-    public void retain(Collection<String> ids) throws IOException {
+    public void deleteIncomplete() throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             for (Path entry : entries.toList()) {
-                if (!ids.contains(entry.getFileName().toString())) {
+                if (entry.toString().endsWith(".part")) {
                     DirectoryTree.delete(entry);
                 }
             }

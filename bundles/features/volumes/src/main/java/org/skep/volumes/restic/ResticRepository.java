@@ -240,6 +240,8 @@ public final class ResticRepository {
 
     /** Reads and authenticates all data of a snapshot, without storing the data. */
     public void read(String id) throws InterruptedException {
+        // A dump ends with status 0 at a directory that it cannot read. Measuring the size reads all directories.
+        restoredSize(id);
         require(List.of(DUMP, "--no-lock", id, "/"));
     }
 

@@ -19,6 +19,7 @@ import org.skep.protocol.Version;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.extension.PluginResources;
+import org.skep.protocol.volume.PendingRestore;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Revisions;
 import org.skep.store.View;
@@ -76,7 +77,16 @@ public record RestoredClusterState(NodeRecord self, String hostname, Backup back
      */
     private static Volume withoutOperations(Volume volume) {
         Volume.Builder changed = volume.toBuilder().clearLock().clearMove();
-        if (VolumeLocations.isTracked(volume)) {
+        if (volume.hasPendingRestore() && volume.getLocationsCount() == 0) {
+            // The chosen node may have received newer data since.
+            changed.getPendingRestoreBuilder().getSelectionBuilder().clearNode().clearOverwrite();
+        } else if (VolumeLocations.isTracked(volume)) {
+            if (volume.hasPendingRestore()) {
+                changed.setPendingRestore(
+                        PendingRestore.newBuilder()
+                                .setObstacle(
+                                        "the backup of the swarm was taken during a restore; choose the data with \"volume restore\" or \"volume update --use-node\""));
+            }
             changed.setSearched(false).setRestored(true);
         }
         if (changed.hasBackup()) {

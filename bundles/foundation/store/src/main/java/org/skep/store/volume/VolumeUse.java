@@ -257,10 +257,10 @@ public record VolumeUse(View view) {
         return isLive(task) && findHold(task).isPresent();
     }
 
-    /** Returns a volume of the task whose lock keeps tasks stopped. */
+    /** Returns a volume of the task that keeps tasks stopped. */
     public Optional<Volume> findHold(Task task) {
         for (Volume volume : volumes(task)) {
-            if (volume.getLock().getStopsTasks()) {
+            if (VolumeLocations.stopsTasks(volume)) {
                 return Optional.of(volume);
             }
         }

@@ -54,11 +54,17 @@ record BackupsClient(LeaderStub api, Supplier<String> localNodeId) implements Ba
 
     @Override
     public List<StackChange> restore(Backup backup, boolean dryRun, Requester by) {
+        return restoreStack("", backup, dryRun, by);
+    }
+
+    @Override
+    public List<StackChange> restoreStack(String stack, Backup backup, boolean dryRun, Requester by) {
         RestoreObjectsRequest request = RestoreObjectsRequest.newBuilder()
                 .setClusterId(backup.cluster().getId())
                 .addAllObjects(Inventory.of(backup.objects())
                         .filter(BackupsClient::isUserObject)
                         .toList())
+                .setStack(stack)
                 .setDryRun(dryRun)
                 .setBy(by)
                 .build();

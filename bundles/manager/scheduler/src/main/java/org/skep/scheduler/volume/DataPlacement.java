@@ -66,8 +66,7 @@ public final class DataPlacement {
     public Decision decide(Task task, TaskRequirements requirements) {
         Optional<Volume> held = use.findHold(task);
         if (held.isPresent()) {
-            return new Held(
-                    "waiting for the " + held.get().getLock().getOperation() + " of volume " + Names.of(held.get()));
+            return held(held.get());
         }
         if (!task.getNodeId().isEmpty()) {
             return new Anywhere();
@@ -107,6 +106,14 @@ public final class DataPlacement {
                 .or(() -> findUnusedSharedData(task, requirements))
                 .<Decision>map(OnNode::new)
                 .orElseGet(Anywhere::new);
+    }
+
+    private static Held held(Volume volume) {
+        String operation =
+                volume.hasPendingRestore() ? "restore" : volume.getLock().getOperation();
+        String obstacle = volume.getPendingRestore().getObstacle();
+        return new Held("waiting for the " + operation + " of volume " + Names.of(volume)
+                + (obstacle.isEmpty() ? "" : ": " + obstacle));
     }
 
     /** Finds a volume from an earlier version whose data may be on any node. */

@@ -29,6 +29,7 @@ import org.skep.control.server.stack.DryRunAbort;
 import org.skep.control.server.stack.StackDeployment;
 import org.skep.control.server.stack.StackMembers;
 import org.skep.control.server.stack.StackOperations;
+import org.skep.control.server.stack.StackRestoreWriter;
 import org.skep.control.server.volume.VolumeMountValidator;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Cluster;
@@ -92,18 +93,21 @@ public final class BackupOperations implements ControlMethods {
                     "restore it on a node that is not in a swarm; that node becomes the first manager");
         }
         View backup = Inventory.view(request.getObjectsList());
+        StackMembers selected = new StackMembers(request.getStack(), backup);
         List<Network> backupNetworks = backup.networks().all().stream()
                 .filter(network -> !network.getPendingDelete() && !isBuiltIn(network))
+                .filter(network -> selected.includes(network.getSpec().getAnnotations()))
                 .map(network -> networks.prepare(network.getSpec()))
                 .toList();
         List<Volume> backupVolumes = backup.volumes().all().stream()
                 .filter(volume -> !volume.getPendingDelete())
+                .filter(volume -> selected.includes(volume.getSpec().getAnnotations()))
                 .map(volume -> volumes.prepare(volume.getSpec()))
                 .toList();
         return DryRunAbort.update(
                 store,
                 request.getDryRun(),
-                tx -> restoreObjects(tx, backup, backupNetworks, backupVolumes, request.getBy()));
+                tx -> restoreObjects(tx, selected, backupNetworks, backupVolumes, request.getBy()));
     }
 
     /** Whether every swarm creates the network automatically. */
@@ -113,16 +117,28 @@ public final class BackupOperations implements ControlMethods {
     }
 
     private List<StackChange> restoreObjects(
-            Transaction tx, View backup, List<Network> backupNetworks, List<Volume> backupVolumes, Requester by) {
-        StackDeployment deployment = new StackDeployment(StackMembers.ANY_STACK, tx, serviceWriter, by);
+            Transaction tx,
+            StackMembers selected,
+            List<Network> backupNetworks,
+            List<Volume> backupVolumes,
+            Requester by) {
+        View backup = selected.view();
+        StackDeployment deployment = new StackDeployment(selected.stack(), tx, serviceWriter, by);
         backupNetworks.forEach(deployment::deployNetwork);
         backupVolumes.forEach(deployment::restoreVolume);
-        ContentKind.ALL.forEach(kind -> restoreContents(kind, backup, deployment));
-        deployment.deployServices(backup.services().all().stream()
+        ContentKind.ALL.forEach(kind -> restoreContents(kind, selected, deployment));
+        List<ServiceSpec> services = backup.services().all().stream()
                 .filter(service -> !service.getPendingDelete())
                 .map(Service::getSpec)
+                .filter(spec -> selected.includes(spec.getAnnotations()))
                 .map(spec -> withReferencesByName(spec, backup))
-                .toList());
+                .toList();
+        if (!selected.stack().equals(StackMembers.ANY_STACK)) {
+            new StackRestoreWriter(selected, tx, deployment)
+                    .write(services, by, serviceWriter.clock().instant());
+            return deployment.changes();
+        }
+        deployment.deployServices(services);
         missingStackRevisions(tx, backup).forEach(tx::create);
         return Stream.concat(deployment.changes().stream(), restoreResources(tx, backup).stream())
                 .toList();
@@ -152,11 +168,13 @@ public final class BackupOperations implements ControlMethods {
     }
 
     private static <T extends Message> void restoreContents(
-            ContentKind<T> kind, View backup, StackDeployment deployment) {
-        ContentReader<T> reader = new ContentReader<>(kind, backup);
+            ContentKind<T> kind, StackMembers selected, StackDeployment deployment) {
+        ContentReader<T> reader = new ContentReader<>(kind, selected.view());
         for (StoredContent first : reader.firstVersions().all()) {
-            StoredContent newest = reader.newest(first);
-            deployment.deployContent(kind, first.annotations(), newest.data(), newest.templating());
+            if (selected.includes(first.annotations())) {
+                StoredContent newest = reader.newest(first);
+                deployment.deployContent(kind, first.annotations(), newest.data(), newest.templating());
+            }
         }
     }
 

@@ -37,13 +37,18 @@ public record StackMembers(String stack, View view) {
         return all.stream().filter(one -> isMember(annotations.apply(one))).toList();
     }
 
+    /** Returns whether the object belongs to the stack. All objects belong to {@link #ANY_STACK}. */
+    public boolean includes(Annotations annotations) {
+        return stack.equals(ANY_STACK) || isMember(annotations);
+    }
+
     private boolean isMember(Annotations annotations) {
         return stack.equals(annotations.getLabelsMap().get(Stacks.LABEL));
     }
 
     /** @throws SkepException {@code NOT_OF_STACK} if the object does not belong to this stack */
     void requireMember(String noun, Annotations annotations) {
-        if (!stack.equals(ANY_STACK) && !isMember(annotations)) {
+        if (!includes(annotations)) {
             String owner = annotations.getLabelsOrDefault(Stacks.LABEL, "");
             throw SkepException.state(
                     "NOT_OF_STACK",

@@ -37,7 +37,10 @@ public final class BackupPolicyValidator {
         if (policy.hasTimeout() && (timeoutSeconds < 1 || timeoutSeconds > MAX_TIMEOUT.toSeconds())) {
             throw invalid("the backup timeout must be between 1s and " + MAX_TIMEOUT.toHours() + "h", "");
         }
-        SnapshotRetention keep = policy.getKeep();
+        checkRetention(policy.getKeep());
+    }
+
+    public static void checkRetention(SnapshotRetention keep) {
         if (Stream.of(
                         keep.getLast(),
                         keep.getHourly(),

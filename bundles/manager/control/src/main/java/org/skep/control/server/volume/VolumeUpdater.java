@@ -60,6 +60,7 @@ record VolumeUpdater(ManagerStore store) {
         // The task must not wait for a search either.
         return VolumeLocations.withoutCurrent(volume).toBuilder()
                 .setSearched(true)
+                .clearPendingRestore()
                 .build();
     }
 

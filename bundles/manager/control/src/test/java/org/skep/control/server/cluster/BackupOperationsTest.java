@@ -6,9 +6,12 @@ import static org.skep.control.testing.Users.ANN;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.skep.control.Stacks;
 import org.skep.control.server.ManagerFixture;
+import org.skep.control.server.ValidatingVolumeDriver;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.secret.ContentOperations;
@@ -24,6 +27,7 @@ import org.skep.protocol.SecretReference;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Volume;
 import org.skep.protocol.control.RestoreObjectsRequest;
 import org.skep.protocol.stack.StackChange;
 import org.skep.store.Kind;
@@ -143,5 +147,35 @@ class BackupOperationsTest {
             tx.create(Cluster.newBuilder().setId("d").build());
         });
         assertRefused("OTHER_SWARM", "the backup belongs to another swarm", () -> restore(false));
+    }
+
+    @Test
+    void stackRestoreRemovesNewerServicesOfTheStackAndLeavesOthersAlone() {
+        manager.drivers.bindVolume(new ValidatingVolumeDriver(), Map.of("skep.driver", "local"));
+        services.create(inStack("shop_old"), ANN);
+        backup.clearObjects()
+                .addAllObjects(Inventory.of(manager.store.view()).toList())
+                .setStack("shop");
+        Volume.Builder volume = backup.addObjectsBuilder().getVolumeBuilder().setId("v");
+        volume.getSpecBuilder().setAnnotations(inStack("shop_data").getAnnotations());
+        volume.getPendingRestoreBuilder().getSelectionBuilder().setSnapshot("abc");
+        services.remove("web");
+        services.remove("shop_old");
+        services.create(inStack("shop_new"), ANN);
+        assertThat(restore(false))
+                .containsExactly("CREATE volume shop_data", "REMOVE service shop_new", "CREATE service shop_old");
+        assertThat(manager.store
+                        .view()
+                        .volumes()
+                        .named("shop_data")
+                        .orElseThrow()
+                        .getPendingRestore())
+                .isEqualTo(volume.getPendingRestore());
+    }
+
+    private static ServiceSpec inStack(String name) {
+        return web().toBuilder()
+                .setAnnotations(Annotations.newBuilder().setName(name).putLabels(Stacks.LABEL, "shop"))
+                .build();
     }
 }

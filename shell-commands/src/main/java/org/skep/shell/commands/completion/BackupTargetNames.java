@@ -1,12 +1,13 @@
-package org.skep.volumes.command;
+package org.skep.shell.commands.completion;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.command.Candidates;
 import org.skep.control.Control;
+import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.volume.BackupTarget;
-import org.skep.shell.commands.completion.NameCandidates;
+import org.skep.protocol.volume.BackupTargetList;
 
 /** The names of all backup targets. */
 @Component(service = Candidates.class)
@@ -14,7 +15,12 @@ public final class BackupTargetNames extends NameCandidates {
 
     @Activate
     public BackupTargetNames(@Reference Control control) {
-        super(() -> BackupTargetLs.targets(control).stream()
+        super(() -> control
+                .leader()
+                .list(
+                        leader -> leader.listBackupTargets(ListRequest.getDefaultInstance()),
+                        BackupTargetList::getTargetsList)
+                .stream()
                 .map(BackupTarget::getName)
                 .toList());
     }

@@ -1,4 +1,4 @@
-package org.skep.shell.commands.volume;
+package org.skep.shell.commands.feature;
 
 import java.util.Objects;
 import java.util.Optional;

@@ -1,0 +1,116 @@
+package org.skep.backups.command;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.skep.api.SkepException;
+import org.skep.api.swarm.ServiceInfo;
+import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmView;
+import org.skep.backups.coverage.DataInventory;
+import org.skep.backups.restore.PendingVolume;
+import org.skep.control.server.ManagerStore;
+import org.skep.control.server.stack.StackMembers;
+import org.skep.control.server.validation.ServiceValidator;
+import org.skep.protocol.Names;
+import org.skep.protocol.Service;
+import org.skep.protocol.Volume;
+import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.shell.commands.progress.WaitLoop;
+import org.skep.store.View;
+
+/**
+ * Prints the progress of a restore until the volumes have their data and the services run.
+ *
+ * @param stack {@link StackMembers#ANY_STACK} for the whole swarm
+ */
+record RestoreWaiter(Swarm swarm, ManagerStore store, String stack, ProgressLines progress) {
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
+    private static final String DETACHED = "The restore continues. \"service ps\" shows what the services wait for.";
+
+    /** @param snapshots the volumes that the restore replaces */
+    void await(List<PendingVolume> snapshots) throws InterruptedException {
+        List<PendingVolume> failed = WaitLoop.every(POLL_INTERVAL, () -> showVolumes(snapshots))
+                .detachedMessage(DETACHED)
+                .until(pending -> pending.stream().allMatch(PendingVolume::keepsFailing));
+        View view = store.localView();
+        requireNone(Stream.concat(
+                        failed.stream().map(volume -> "volume " + volume.name() + ": " + volume.failure()),
+                        undecided(new DataInventory(view).volumes().filter(volume -> new StackMembers(stack, view)
+                                .includes(volume.getSpec().getAnnotations()))))
+                .toList());
+        requireNone(WaitLoop.every(POLL_INTERVAL, this::showServices)
+                .timeout(START_TIMEOUT)
+                .detachedMessage(DETACHED)
+                .until(List::isEmpty));
+    }
+
+    /** Describes the volumes that wait although they have no snapshot. */
+    static Stream<String> undecided(Stream<Volume> volumes) {
+        return volumes.filter(volume -> volume.hasPendingRestore()
+                        && new PendingVolume(volume).snapshot().isEmpty())
+                .map(volume -> "the services of volume " + Names.of(volume) + " wait: "
+                        + volume.getPendingRestore().getObstacle());
+    }
+
+    private static void requireNone(List<String> problems) {
+        if (!problems.isEmpty()) {
+            throw SkepException.state(
+                    "RESTORE_INCOMPLETE",
+                    "the restore is incomplete: " + String.join("; ", problems),
+                    "\"service ls\" shows the services that run");
+        }
+    }
+
+    /** Returns the volumes that still wait. */
+    private List<PendingVolume> showVolumes(List<PendingVolume> snapshots) {
+        List<PendingVolume> pending = new ArrayList<>();
+        for (PendingVolume expected : snapshots) {
+            Volume volume = store.localView().volumes().named(expected.name()).orElse(Volume.getDefaultInstance());
+            progress.show("volume " + expected.name() + ": ", status(volume, expected.snapshot()));
+            if (volume.hasPendingRestore()) {
+                pending.add(new PendingVolume(volume));
+            }
+        }
+        return pending;
+    }
+
+    private static String status(Volume volume, String snapshot) {
+        VolumeBackupRun run = volume.getBackup().getRunsList().stream()
+                .filter(VolumeBackupRun::hasRestore)
+                .findFirst()
+                .orElse(VolumeBackupRun.getDefaultInstance());
+        if (volume.hasPendingRestore()) {
+            return run.getStep().isEmpty() ? volume.getPendingRestore().getObstacle() : run.getStep();
+        }
+        return run.getSnapshotId().equals(snapshot)
+                ? "restored"
+                : "not restored, because another command has chosen the data";
+    }
+
+    /** Describes the services that do not run yet. */
+    private List<String> showServices() {
+        View view = store.localView();
+        SwarmView plugin = swarm.localView();
+        List<String> waiting = new ArrayList<>();
+        for (ServiceInfo service : plugin.services()) {
+            if (view.services()
+                    .get(service.id())
+                    .map(Service::getSpec)
+                    .filter(spec -> !ServiceValidator.isJob(spec)
+                            && new StackMembers(stack, view).includes(spec.getAnnotations()))
+                    .isPresent()) {
+                String prefix = "service " + service.name() + ": ";
+                boolean runs = service.phase() == ServiceInfo.Phase.CONVERGED;
+                progress.show(prefix, runs ? "running" : service.reason());
+                if (!runs) {
+                    waiting.add(prefix + service.reason());
+                }
+            }
+        }
+        return waiting;
+    }
+}

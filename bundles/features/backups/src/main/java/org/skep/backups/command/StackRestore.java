@@ -1,0 +1,222 @@
+package org.skep.backups.command;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.api.swarm.NodeQueries;
+import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmView;
+import org.skep.backups.coverage.DataInventory;
+import org.skep.backups.node.NodeDisk;
+import org.skep.backups.repository.BackupContent;
+import org.skep.backups.repository.Scratch;
+import org.skep.backups.repository.Target;
+import org.skep.backups.restore.PendingVolume;
+import org.skep.backups.restore.RestoredState;
+import org.skep.backups.restore.VolumePlacer;
+import org.skep.control.Control;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
+import org.skep.control.server.ManagerStore;
+import org.skep.control.server.stack.StackMembers;
+import org.skep.control.server.validation.NameValidator;
+import org.skep.control.server.volume.BackupTargets;
+import org.skep.images.ImageBackups;
+import org.skep.protocol.Names;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
+import org.skep.shell.commands.Confirmation;
+import org.skep.shell.commands.completion.BackupTargetNames;
+import org.skep.shell.commands.completion.StackNames;
+import org.skep.shell.commands.service.Requesters;
+import org.skep.shell.commands.stack.StackChanges;
+import org.skep.shell.feature.Features;
+import org.skep.store.View;
+import org.skep.store.backup.Backup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code stack restore}. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("stack restore")
+@Needs(Permission.MANAGE_SWARM)
+@Command(
+        name = "restore",
+        description = {
+            "Return a stack and its volumes to a backup of the swarm",
+            "Prompts for confirmation unless --force is given."
+        })
+public final class StackRestore implements ShellCommand {
+
+    @Parameters(paramLabel = "STACK", description = "Stack name", completionCandidates = StackNames.class)
+    private String stack;
+
+    @Option(
+            names = "--target",
+            paramLabel = "TARGET",
+            completionCandidates = BackupTargetNames.class,
+            description = "Backup target (default: the target of the newest backup)")
+    private String targetName = "";
+
+    @Option(
+            names = "--backup",
+            paramLabel = "ID",
+            description = "Backup from \"swarm backup --list\" (default: the newest)")
+    private String backupId = "";
+
+    @Option(
+            names = {"-f", "--force"},
+            description = "Do not prompt for confirmation")
+    private boolean force;
+
+    @Option(names = "--dry-run", description = "Show the changes without applying them")
+    private boolean dryRun;
+
+    @Option(
+            names = {"-d", "--detach"},
+            description = "Do not wait for the volumes and services")
+    private boolean detach;
+
+    private final Swarm swarm;
+    private final ManagerStore store;
+    private final Control control;
+    private final NodeDisk disk;
+    private final NodeQueries queries;
+    private final Features features;
+
+    @Activate
+    public StackRestore(
+            @Reference Swarm swarm,
+            @Reference ManagerStore store,
+            @Reference Control control,
+            @Reference NodeDisk disk,
+            @Reference NodeQueries queries,
+            @Reference Features features) {
+        this.swarm = swarm;
+        this.store = store;
+        this.control = control;
+        this.disk = disk;
+        this.queries = queries;
+        this.features = features;
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        NameValidator.checkNotBlank("stack", stack);
+        SwarmView view = swarm.view();
+        String name = SwarmBackupToTarget.targetName(targetName, view);
+        Target target = disk.target(new BackupTargets(store.localView()).get(name));
+        BackupContent backup;
+        try {
+            backup = target.open(target.backupsOf(view.id()), backupId);
+        } catch (IOException e) {
+            throw Scratch.failure(e);
+        }
+        if (services(backup).isEmpty()) {
+            throw SkepException.user(
+                    ErrorCodes.NOT_FOUND,
+                    backup + " has no stack " + stack,
+                    "choose an earlier backup from \"swarm backup --list\" with --backup");
+        }
+        Backup objects = new RestoredState(backup).forStack(stack, name, store.localView());
+        List<String> lines = describe(backup, objects, session);
+        if (dryRun) {
+            return new Outcome.Text(lines);
+        }
+        if (!force && !new Confirmation(session).confirm(String.join("\n", lines))) {
+            throw SkepException.user("CANCELLED", "stack restore has been cancelled", "");
+        }
+        ProgressLines progress = new ProgressLines(session);
+        List<PendingVolume> volumes = PendingVolume.all(objects.objects());
+        for (PendingVolume volume : volumes) {
+            check(target, volume, progress);
+        }
+        features.call(ImageBackups.class, "stack restore", images -> restoreImages(images, target, backup));
+        StackChanges.progressLines(control.backups().restoreStack(stack, objects, false, Requesters.of(session)))
+                .forEach(line -> progress.show("", line));
+        if (detach) {
+            return Outcome.done();
+        }
+        // This manager's copy has the change after this call.
+        swarm.view();
+        new RestoreWaiter(swarm, store, stack, progress).await(volumes);
+        return Outcome.text("Stack " + stack + " is restored to " + backup);
+    }
+
+    private List<ServiceSpec> services(BackupContent backup) {
+        return new StackMembers(stack, backup.objects())
+                .services().stream().map(Service::getSpec).toList();
+    }
+
+    private List<String> describe(BackupContent backup, Backup objects, Session session) throws InterruptedException {
+        List<String> lines = new ArrayList<>(List.of("This returns stack " + stack + " to " + backup + ":"));
+        StackChanges.diffLines(control.backups().restoreStack(stack, objects, true, Requesters.of(session)))
+                .forEach(line -> lines.add("  " + line));
+        View state = objects.objects();
+        RestorePlan plan = new RestorePlan(
+                backup,
+                state,
+                new VolumePlacer(state, VolumePlacer.usableNodes(store.localView()))
+                        .place(PendingVolume.all(state), requests -> queries.send(NodeDisk.QUERY, requests)));
+        plan.requireSpace("the node needs room for a second copy");
+        // The tasks would stop, and wait for a restore that cannot start.
+        plan.placements().stream()
+                .filter(placement -> placement.node().isEmpty())
+                .findFirst()
+                .ifPresent(placement -> {
+                    throw SkepException.state(
+                            "VOLUME_UNCHANGED",
+                            "cannot restore volume "
+                                    + placement.group().volumes().get(0).name() + ": " + placement.obstacle(),
+                            "nothing has changed");
+                });
+        lines.addAll(plan.lines());
+        List<Service> members = new StackMembers(stack, state).services();
+        DataInventory inventory = new DataInventory(state);
+        inventory
+                .volumes()
+                .filter(volume ->
+                        !volume.hasPendingRestore() && !Collections.disjoint(members, inventory.servicesOf(volume)))
+                .forEach(volume -> lines.add(
+                        "  volume " + Names.of(volume) + " is not restored: it is external or not in the backup"));
+        return lines;
+    }
+
+    private static void check(Target target, PendingVolume volume, ProgressLines progress) throws InterruptedException {
+        progress.show("volume " + volume.name() + ": ", "checking the snapshot");
+        try {
+            target.volume(volume.name()).read(volume.snapshot());
+        } catch (SkepException e) {
+            throw RestorePlan.unreadable(volume, e, "choose an earlier backup with --backup");
+        }
+    }
+
+    private Void restoreImages(ImageBackups images, Target target, BackupContent backup) throws InterruptedException {
+        List<String> missing = images.missingBlobs(backup.objects(), services(backup)).stream()
+                .map(blob -> Target.IMAGES + "/" + blob)
+                .toList();
+        if (!missing.isEmpty()) {
+            try (Scratch scratch = target.scratch()) {
+                images.restore(
+                        backup.objects(),
+                        services(backup),
+                        target.download(backup.id(), scratch, missing).resolve(Target.IMAGES));
+            } catch (IOException e) {
+                throw Scratch.failure(e);
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,102 @@
+package org.skep.backups.command;
+
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.skep.api.SkepException;
+import org.skep.api.command.Column;
+import org.skep.api.command.ListOptions;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmView;
+import org.skep.backups.coverage.LossReport;
+import org.skep.backups.node.NodeDisk;
+import org.skep.backups.state.Job;
+import org.skep.backups.state.SavedState;
+import org.skep.control.server.ManagerStore;
+import org.skep.control.server.volume.BackupTargets;
+import org.skep.protocol.DeletionRules;
+import org.skep.protocol.Times;
+import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.shell.commands.feature.TargetBackupOptions;
+import org.skep.shell.commands.feature.TargetBackups;
+
+/** {@code swarm backup} with {@code --target} or {@code --status}. */
+@Component
+public final class SwarmBackupToTarget implements TargetBackups {
+
+    private static final List<Column<LossReport.Line>> STATUS_COLUMNS = List.of(
+            Column.of("DATA", "Data", LossReport.Line::data),
+            Column.of("LOST IF ALL HOSTS FAIL NOW", "Loss", LossReport.Line::loss),
+            Column.of("DETAILS", "Details", LossReport.Line::details));
+
+    private final Swarm swarm;
+    private final ManagerStore store;
+    private final NodeDisk disk;
+
+    @Activate
+    public SwarmBackupToTarget(@Reference Swarm swarm, @Reference ManagerStore store, @Reference NodeDisk disk) {
+        this.swarm = swarm;
+        this.store = store;
+        this.disk = disk;
+    }
+
+    @Override
+    public Outcome run(TargetBackupOptions options, Session session) throws InterruptedException {
+        boolean changes = options.schedule().isSet() || options.retention().isSet();
+        if (options.status() && (changes || options.list() || !options.target().isEmpty())
+                || options.list() && changes) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT",
+                    (options.status() ? "--status" : "--list") + " cannot be combined with the flags of a backup",
+                    "");
+        }
+        SwarmView view = swarm.view();
+        if (options.status()) {
+            return status(new LossReport(store.localView(), view), options.listOptions());
+        }
+        String target = targetName(options.target(), view);
+        return options.list()
+                ? list(
+                        disk.target(new BackupTargets(store.localView()).get(target))
+                                .backups(),
+                        options.listOptions())
+                : new JobRequest(swarm, store, new Job(Job.Kind.BACKUP, target), options.schedule())
+                        .run(options.retention(), session);
+    }
+
+    /** The default is the target of the newest backup. */
+    static String targetName(String requested, SwarmView view) {
+        return requested.isEmpty()
+                ? SavedState.newest(view)
+                        .map(SavedState::target)
+                        .orElseThrow(() -> SkepException.user(
+                                "INVALID_ARGUMENT",
+                                "the swarm has no backup in a target",
+                                "specify a target with --target"))
+                : requested;
+    }
+
+    private static Outcome status(LossReport report, ListOptions options) {
+        Outcome table = Outcome.table(STATUS_COLUMNS, report.lines(), options);
+        return options.format().isEmpty() && !options.quiet()
+                ? new Outcome.Several(List.of(table, Outcome.text(""), new Outcome.Text(report.jobs())), List.of())
+                : table;
+    }
+
+    static Outcome list(List<VolumeSnapshot> backups, ListOptions options) {
+        List<Column<VolumeSnapshot>> columns = List.of(
+                Column.of(
+                        "ID",
+                        "ID",
+                        backup -> options.noTrunc() ? backup.getId() : DeletionRules.shortId(backup.getId())),
+                Column.of("FINISHED", "Time", backup -> Times.instant(backup.getTime())
+                        .truncatedTo(ChronoUnit.SECONDS)
+                        .toString()),
+                Column.of("SWARM", "Swarm", VolumeSnapshot::getSeries));
+        return Outcome.table(columns, backups, options);
+    }
+}

@@ -1,0 +1,114 @@
+package org.skep.backups.coverage;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.api.runtime.SwarmImageName;
+import org.skep.protocol.ContainerSpec;
+import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
+import org.skep.protocol.Service;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.store.View;
+import org.skep.store.volume.VolumeUse;
+
+/** Finds the data of a swarm that a backup includes, and the data that a backup cannot include. */
+public record DataInventory(View view) {
+
+    private static final Pattern DATABASE = Pattern.compile(
+            "postgres|postgis|pgvector|pgdata|timescale|mysql|mariadb|percona|mongo|mssql|cockroach|clickhouse|cassandra|couchdb|influxdb|elasticsearch|opensearch|neo4j|etcd|sqlite");
+
+    public record Uncovered(String name, String reason) {}
+
+    public Stream<Volume> volumes() {
+        return view.volumes().all().stream()
+                .filter(volume -> !volume.getPendingDelete())
+                .sorted(Comparator.comparing(Names::of));
+    }
+
+    public List<Volume> included() {
+        return volumes()
+                .filter(volume ->
+                        hasLocalData(volume) && !volume.getSpec().getBackup().getExclude())
+                .toList();
+    }
+
+    public static boolean hasLocalData(Volume volume) {
+        return VolumeLocations.isTracked(volume)
+                && (volume.hasPendingRestore()
+                        || !VolumeLocations.current(volume).isEmpty());
+    }
+
+    public static boolean isExternal(Volume volume) {
+        return !VolumeLocations.isTracked(volume)
+                && !volume.getSpec().getDriver().getOptionsOrDefault("type", "").equals("tmpfs");
+    }
+
+    public List<Service> servicesOf(Volume volume) {
+        return view.services().all().stream()
+                .filter(service -> new VolumeUse(view).isMountedBy(service, volume))
+                .toList();
+    }
+
+    public List<Uncovered> uncovered() {
+        List<Uncovered> uncovered = new ArrayList<>();
+        for (Volume volume : volumes().toList()) {
+            String name = "volume " + Names.of(volume);
+            if (isExternal(volume)) {
+                uncovered.add(new Uncovered(name, "Skep does not manage the storage"));
+            } else if (volume.getSpec().getBackup().getExclude()) {
+                uncovered.add(new Uncovered(name, "the volume is excluded"));
+            } else if (VolumeLocations.isTracked(volume) && !hasLocalData(volume)) {
+                uncovered.add(new Uncovered(name, "no task has used the volume"));
+            }
+        }
+        Set<String> localImages = view.nodes().all().stream()
+                .flatMap(node -> node.getDescription().getLocalImagesList().stream())
+                .collect(Collectors.toSet());
+        for (Service service : view.services().all().stream()
+                .sorted(Comparator.comparing(Names::of))
+                .toList()) {
+            ContainerSpec container = service.getSpec().getTask().getContainer();
+            String user = "used by service " + Names.of(service);
+            for (Mount mount : container.getMountsList()) {
+                if (mount.getType() == Mount.Type.BIND) {
+                    uncovered.add(new Uncovered("bind mount " + mount.getSource(), user));
+                } else if (mount.getType() == Mount.Type.VOLUME && !VolumeUse.isNamed(mount)) {
+                    uncovered.add(new Uncovered("anonymous volume " + mount.getTarget(), user));
+                }
+            }
+            if (localImages.contains(container.getImage())
+                    && SwarmImageName.of(container.getImage()).isEmpty()) {
+                uncovered.add(new Uncovered("image " + container.getImage(), "built or loaded on a node, and " + user));
+            }
+        }
+        return uncovered;
+    }
+
+    /** Returns a warning if the volume looks like a database whose files are saved while they change. */
+    public Optional<String> databaseWarning(Volume volume) {
+        VolumeBackupPolicy policy = volume.getSpec().getBackup();
+        String name = Names.of(volume);
+        boolean unsafe = policy.getMode() == VolumeBackupPolicy.Mode.LIVE
+                && policy.getBeforeCount() == 0
+                && servicesOf(volume).stream()
+                        .map(service -> service.getSpec().getTask().getContainer())
+                        .flatMap(container -> container.getMountsList().stream()
+                                .filter(mount -> !mount.getReadonly()
+                                        && (mount.getSource().equals(name) || VolumeUse.isTemplate(mount)))
+                                .map(mount -> container.getImage() + " " + mount.getTarget()))
+                        .anyMatch(DATABASE.asPredicate());
+        return unsafe
+                ? Optional.of("volume " + name
+                        + " looks like a database, and a copy of changing files may be unusable; run \"volume backup "
+                        + name + " --save --mode stop\", or set a dump command with --before")
+                : Optional.empty();
+    }
+}

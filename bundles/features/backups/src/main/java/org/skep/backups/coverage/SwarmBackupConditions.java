@@ -1,0 +1,127 @@
+package org.skep.backups.coverage;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.skep.api.alert.Condition;
+import org.skep.api.alert.ConditionSource;
+import org.skep.api.alert.Severity;
+import org.skep.api.swarm.Resource;
+import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmView;
+import org.skep.backups.state.ExistingData;
+import org.skep.backups.state.Job;
+import org.skep.backups.state.Restore;
+import org.skep.control.server.ManagerStore;
+import org.skep.protocol.Names;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.volume.VolumeLocation;
+import org.skep.store.View;
+
+/** Reports failed and overdue backups and restore tests, and the volumes that a restore has left to the user. */
+@Component
+public final class SwarmBackupConditions implements ConditionSource {
+
+    private static final Duration MAX_DELAY = Duration.ofHours(6);
+
+    /** After an outage, the leader needs a moment to start the runs that became due. */
+    private static final Duration OVERDUE_DELAY = Duration.ofMinutes(1);
+
+    private static final Duration RESTORE_DELAY = Duration.ofHours(1);
+
+    private final Swarm swarm;
+    private final Supplier<View> state;
+
+    @Activate
+    public SwarmBackupConditions(@Reference Swarm swarm, @Reference ManagerStore store) {
+        this(swarm, store::localView);
+    }
+
+    public SwarmBackupConditions(Swarm swarm, Supplier<View> state) {
+        this.swarm = swarm;
+        this.state = state;
+    }
+
+    @Override
+    public String name() {
+        return "swarm-backups";
+    }
+
+    @Override
+    public List<Condition> conditions() {
+        SwarmView view = swarm.localView();
+        List<Condition> conditions = new ArrayList<>();
+        view.resources(Job.RESULT).stream()
+                .map(Resource::value)
+                .filter(Job.Result::failed)
+                .forEach(result -> conditions.add(of(result.job(), "failed", result.failure(), Duration.ZERO)));
+        dueTimes(view).forEach((job, due) -> {
+            if (swarm.now().isAfter(due.plus(MAX_DELAY))) {
+                conditions.add(of(
+                        job,
+                        "overdue",
+                        job + " was due at " + LossReport.time(due) + " and has not finished",
+                        OVERDUE_DELAY));
+            }
+        });
+        for (Volume volume : state.get().volumes().all()) {
+            String name = Names.of(volume);
+            if (volume.hasPendingRestore()) {
+                conditions.add(warning(
+                        "restore-incomplete",
+                        name,
+                        "The tasks of volume " + name + " wait for a restore; \"service ps\" shows the cause",
+                        RESTORE_DELAY));
+            }
+            keptData(view, volume)
+                    .ifPresent(summary -> conditions.add(warning("volume-newer-data", name, summary, Duration.ZERO)));
+        }
+        return conditions;
+    }
+
+    private static Map<Job, Instant> dueTimes(SwarmView view) {
+        Map<Job, Instant> due = new HashMap<>();
+        if (Restore.allowsSchedules(view)) {
+            view.resources(Job.SETTINGS)
+                    .forEach(settings ->
+                            due.put(settings.value().job(), settings.value().nextDue()));
+        }
+        view.resources(Job.RUN)
+                .forEach(run -> due.put(run.value().job(), run.value().queuedAt()));
+        return due;
+    }
+
+    private static Optional<String> keptData(SwarmView view, Volume volume) {
+        return VolumeLocations.inState(volume, VolumeLocation.State.OUTDATED).stream()
+                .filter(copy -> view.node(copy.getNodeId()).isPresent()
+                        && view.get(ExistingData.TYPE, copy.getNodeId())
+                                .filter(data -> data.volumeIds().contains(volume.getId()))
+                                .isPresent())
+                .map(VolumeLocations::nodeName)
+                .findFirst()
+                .map(node -> "Node " + node + " has data of volume " + Names.of(volume)
+                        + " that may be newer than the backup; to use that data, run \"volume update "
+                        + Names.of(volume) + " --use-node " + node + "\"");
+    }
+
+    private static Condition of(Job job, String state, String summary, Duration delay) {
+        return warning(
+                (job.kind() == Job.Kind.BACKUP ? "swarm-backup-" : "restore-test-") + state,
+                job.target(),
+                "The " + summary,
+                delay);
+    }
+
+    private static Condition warning(String type, String subject, String summary, Duration delay) {
+        return new Condition(type, subject, Optional.empty(), Severity.WARNING, summary, delay);
+    }
+}

@@ -1,0 +1,2 @@
+/** Reports what the backups protect. */
+package org.skep.backups.coverage;

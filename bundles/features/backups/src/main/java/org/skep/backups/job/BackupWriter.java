@@ -1,0 +1,206 @@
+package org.skep.backups.job;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.swarm.Resource;
+import org.skep.api.swarm.SwarmTransaction;
+import org.skep.api.swarm.SwarmView;
+import org.skep.backups.coverage.DataInventory;
+import org.skep.backups.repository.BackupContent;
+import org.skep.backups.repository.Scratch;
+import org.skep.backups.repository.Target;
+import org.skep.backups.state.DatabaseWarning;
+import org.skep.backups.state.Retention;
+import org.skep.backups.state.SavedState;
+import org.skep.backups.state.SavedVolume;
+import org.skep.images.ImageBackups;
+import org.skep.protocol.Names;
+import org.skep.protocol.Times;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.store.ObjectChange;
+import org.skep.protocol.volume.VolumeBackupRun;
+import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.store.backup.Backup;
+import org.skep.store.backup.Inventory;
+
+/**
+ * Saves one backup of the swarm. The state is read first, so that it cannot record a migration that the saved data
+ * lacks. The state is written last, so that each backup in the repository has all the snapshots that it names.
+ */
+final class BackupWriter {
+
+    private final RunContext context;
+    private final Target target;
+    private final VolumeRuns volumeRuns;
+
+    // These maps have the ID of a volume as their key.
+    private final Map<String, SavedVolume> saved = new LinkedHashMap<>();
+    private final Map<String, List<VolumeSnapshot>> snapshots = new HashMap<>();
+
+    BackupWriter(RunContext context, Target target, VolumeRuns volumeRuns) {
+        this.context = context;
+        this.target = target;
+        this.volumeRuns = volumeRuns;
+    }
+
+    String run(Backup state, ImageBackups.Selection images) throws IOException, InterruptedException {
+        DataInventory inventory = new DataInventory(state.objects());
+        images.missing().forEach(image -> context.fail("no manager has the image " + image));
+        String id;
+        try (Scratch scratch = target.scratch()) {
+            context.showStep("Opening the repository");
+            long fileBytes = target.stage(scratch, Target.IMAGES, images.blobs())
+                    + target.stage(
+                            scratch,
+                            Target.PLUGINS,
+                            state.cluster().getPluginsList().stream()
+                                    .map(plugin -> plugin.getFile().getDigest())
+                                    .toList());
+            target.state().prepare();
+            for (Volume volume : inventory.included()) {
+                context.showStep("Saving volume " + Names.of(volume));
+                previousSnapshot(volume).ifPresent(previous -> saved.put(volume.getId(), previous));
+                context.attempt("volume " + Names.of(volume), () -> save(volume));
+                warnOnce(volume, inventory.databaseWarning(volume));
+            }
+            context.showStep("Saving the state, images and plug-ins");
+            SavedState description = new SavedState(context.targetName(), target.location(), state.madeAt(), fileBytes);
+            id = target.save(
+                    scratch,
+                    describing(state, description, images),
+                    Stream.concat(
+                                    Stream.of(context.run().id()),
+                                    saved.values().stream().map(SavedVolume::backupId))
+                            .distinct()
+                            .toList());
+            context.swarm().update(tx -> record(tx, description));
+        }
+        // An incomplete backup must not replace a complete backup.
+        if (!context.hasFailed() && !context.run().keep().equals(Retention.KEEP_ALL)) {
+            context.attempt(
+                    "old backups were not deleted", () -> expire(state.cluster().getId()));
+        }
+        return "Saved backup " + id;
+    }
+
+    /** If a volume cannot be saved, the backup names the volume's previous snapshot. */
+    private Optional<SavedVolume> previousSnapshot(Volume volume) {
+        SwarmView view = context.swarm().localView();
+        return view.get(SavedState.TYPE, context.targetName())
+                .filter(previous -> previous.repository().equals(target.location()))
+                .flatMap(previous -> view.get(SavedVolume.TYPE, SavedVolume.key(previous.target(), volume.getId())));
+    }
+
+    private void save(Volume volume) throws InterruptedException {
+        String name = Names.of(volume);
+        if (volume.hasPendingRestore()) {
+            throw SkepException.state(ErrorCodes.VOLUME_BUSY, "the volume waits for a restore", "");
+        }
+        if (VolumeLocations.current(volume).size() > 1) {
+            throw SkepException.state(
+                    "VOLUME_ON_SEVERAL_NODES",
+                    "several nodes have their own data",
+                    "put {{.Task.Slot}} in the volume's name, or run \"volume backup " + name + " --save --exclude\"");
+        }
+        VolumeBackupRun run = volumeRuns.backUp(volume);
+        List<VolumeSnapshot> listed = target.volume(name).snapshots().orElse(List.of());
+        String id = listed.stream()
+                .map(VolumeSnapshot::getId)
+                .filter(full -> full.startsWith(run.getSnapshotId()))
+                .findFirst()
+                .orElseThrow(() -> SkepException.state(
+                        "BACKUP_TARGET_NOT_SHARED",
+                        "the leader cannot find the new snapshot in " + target.location(),
+                        "all nodes must reach the same storage at that location"));
+        snapshots.put(volume.getId(), listed);
+        saved.put(
+                volume.getId(),
+                new SavedVolume(
+                        context.targetName(),
+                        volume.getId(),
+                        name,
+                        context.run().id(),
+                        id,
+                        run.getSeries(),
+                        Times.instant(run.getQueuedAt()),
+                        run.getSizeBytes()));
+    }
+
+    private void warnOnce(Volume volume, Optional<String> warning) throws InterruptedException {
+        if (warning.isPresent()
+                && context.swarm()
+                        .localView()
+                        .get(DatabaseWarning.TYPE, volume.getId())
+                        .isEmpty()) {
+            context.warn(warning.get());
+            context.swarm().update(tx -> tx.put(DatabaseWarning.TYPE, volume.getId(), new DatabaseWarning()));
+        }
+    }
+
+    /** Returns the state as {@link BackupContent} reads it. */
+    private Backup describing(Backup state, SavedState description, ImageBackups.Selection images) {
+        List<ObjectChange> objects = Inventory.of(state.objects())
+                .filter(object -> !BackupContent.isTransient(object)
+                        && !images.omittedResourceIds()
+                                .contains(object.getPluginResource().getId()))
+                .collect(Collectors.toCollection(ArrayList::new));
+        objects.add(BackupContent.resource(SavedState.TYPE, description.target(), description));
+        saved.values().forEach(volume -> objects.add(BackupContent.resource(SavedVolume.TYPE, volume.key(), volume)));
+        return Backup.of(state.madeAt(), state.madeBy(), state.version(), objects);
+    }
+
+    private void record(SwarmTransaction tx, SavedState description) {
+        tx.put(SavedState.TYPE, description.target(), description);
+        saved.values().forEach(volume -> tx.put(SavedVolume.TYPE, volume.key(), volume));
+        tx.resources(SavedVolume.TYPE).stream()
+                .map(Resource::value)
+                .filter(old -> old.target().equals(description.target()) && !saved.containsKey(old.volumeId()))
+                .forEach(old -> {
+                    tx.delete(SavedVolume.TYPE, old.key());
+                    tx.delete(DatabaseWarning.TYPE, old.volumeId());
+                });
+    }
+
+    /** Applies the retention to the states, and then deletes the snapshots of volumes that no remaining state requires. */
+    private void expire(String swarmId) throws InterruptedException {
+        context.showStep("Deleting old backups");
+        target.state().forgetSwarmBackups(context.run().keep().rules(), swarmId);
+        Set<String> required = target.backups().stream()
+                .flatMap(backup -> backup.getSwarmBackupIdsList().stream())
+                .collect(Collectors.toSet());
+        if (!required.contains(context.run().id())) {
+            throw SkepException.state(
+                    "BACKUP_FAILED",
+                    "the repository does not list the new backup",
+                    "check that no backup has a time in the future");
+        }
+        for (SavedVolume volume : saved.values()) {
+            List<String> expired = expired(snapshots.get(volume.volumeId()), volume.series(), required);
+            if (!expired.isEmpty()) {
+                volumeRuns.forget(volume.volumeId(), expired);
+            }
+        }
+    }
+
+    /** Keeps the volume's own backups, and other series, which may be the only backups of data that was lost. */
+    static List<String> expired(List<VolumeSnapshot> snapshots, String series, Set<String> requiredBackupIds) {
+        return snapshots.stream()
+                .filter(snapshot -> snapshot.getSeries().equals(series)
+                        && snapshot.getSwarmBackupIdsCount() > 0
+                        && Collections.disjoint(snapshot.getSwarmBackupIdsList(), requiredBackupIds))
+                .map(VolumeSnapshot::getId)
+                .toList();
+    }
+}

@@ -1,0 +1,171 @@
+package org.skep.backups.job;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.skep.api.SkepException;
+import org.skep.api.node.NodeConfig;
+import org.skep.api.swarm.Controller;
+import org.skep.api.swarm.Operations;
+import org.skep.api.swarm.Resource;
+import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmTransaction;
+import org.skep.api.swarm.Topic;
+import org.skep.backups.node.NodeDisk;
+import org.skep.backups.repository.Scratch;
+import org.skep.backups.repository.Target;
+import org.skep.backups.state.Job;
+import org.skep.backups.state.Restore;
+import org.skep.control.Control;
+import org.skep.control.server.ManagerStore;
+import org.skep.control.server.volume.BackupTargets;
+import org.skep.images.ImageBackups;
+import org.skep.shell.feature.Features;
+import org.skep.store.View;
+import org.skep.store.backup.Backup;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Queues the jobs that are due, runs one job at a time for each target, and records the results. */
+@Component
+public final class JobController implements Controller {
+
+    private static final Duration TIMEOUT = Duration.ofDays(7);
+
+    /** Limits the delay of a due job after the wall clock was changed. */
+    private static final Duration MAX_TIMER_DELAY = Duration.ofMinutes(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(JobController.class);
+
+    interface Work {
+        /** Returns a summary for the user. */
+        String run(RunContext context) throws IOException, InterruptedException;
+    }
+
+    private final Work work;
+    private Operations operations;
+
+    @Activate
+    public JobController(
+            @Reference ManagerStore store,
+            @Reference Control control,
+            @Reference Features features,
+            @Reference NodeDisk disk,
+            @Reference NodeConfig node) {
+        this(context -> {
+            View state = store.view();
+            Job job = context.run().job();
+            Target target = disk.target(new BackupTargets(state).get(job.target()));
+            VolumeRuns volumes = new VolumeRuns(store::localView, control, context);
+            return job.kind() == Job.Kind.VERIFY
+                    ? new RestoreTest(context, target, volumes).run(state)
+                    : new BackupWriter(context, target, volumes)
+                            .run(
+                                    new Backup(context.swarm().now(), node.hostname(), node.version(), state),
+                                    features.call(ImageBackups.class, "swarm backup", images -> images.select(state)));
+        });
+    }
+
+    JobController(Work work) {
+        this.work = work;
+    }
+
+    @Override
+    public String name() {
+        return "backups";
+    }
+
+    @Override
+    public Set<Topic> topics() {
+        return Set.of(Topic.RESOURCES);
+    }
+
+    @Override
+    public void start(Operations started) {
+        operations = started;
+    }
+
+    @Override
+    public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
+        List<Resource<Job.Settings>> scheduled =
+                Restore.allowsSchedules(swarm.localView()) ? swarm.localView().resources(Job.SETTINGS) : List.of();
+        Instant now = swarm.now();
+        for (Resource<Job.Settings> settings : scheduled) {
+            if (!settings.value().nextDue().isAfter(now)) {
+                swarm.update(tx -> queueIfDue(tx, settings.name(), now));
+            }
+        }
+        swarm.localView().resources(Job.RUN).stream()
+                .map(Resource::value)
+                .sorted(Comparator.comparing(Job.Run::queuedAt))
+                .forEach(run -> operations.start(run.job().target(), TIMEOUT, own -> perform(own, run)));
+        return scheduled.stream()
+                .map(settings -> Duration.between(now, settings.value().nextDue()))
+                .map(delay -> delay.compareTo(Duration.ZERO) > 0 && delay.compareTo(MAX_TIMER_DELAY) < 0
+                        ? delay
+                        : MAX_TIMER_DELAY)
+                .min(Comparator.naturalOrder());
+    }
+
+    /** Queues the run and stores the next due time in one change, so that no leader repeats or loses a run. */
+    private static void queueIfDue(SwarmTransaction tx, String key, Instant now) {
+        tx.get(Job.SETTINGS, key)
+                .filter(settings ->
+                        !settings.nextDue().isAfter(now) && tx.get(Job.RUN, key).isEmpty())
+                .ifPresent(settings -> {
+                    tx.put(Job.RUN, key, Job.Run.queued(settings.job(), settings.keep(), now));
+                    tx.put(Job.SETTINGS, key, settings.dueAfter(now));
+                });
+    }
+
+    private void perform(Swarm swarm, Job.Run run) throws InterruptedException {
+        Job job = run.job();
+        // The run may have ended after the controller read it.
+        if (swarm.view()
+                .get(Job.RUN, job.key())
+                .filter(stored -> stored.id().equals(run.id()))
+                .isEmpty()) {
+            return;
+        }
+        RunContext context = new RunContext(swarm, run);
+        Job.Result result = context.result(attempt(context));
+        swarm.update(tx -> {
+            tx.delete(Job.RUN, job.key());
+            tx.put(Job.RESULT, job.key(), result);
+            tx.event(
+                    job.verb(),
+                    job.target(),
+                    Map.of(
+                            "result",
+                            result.failed() ? "failed" : "succeeded",
+                            "message",
+                            result.failed() ? result.failure() : result.summary()));
+            result.warnings().forEach(warning -> tx.event("warning", job.target(), Map.of("message", warning)));
+        });
+    }
+
+    private String attempt(RunContext context) {
+        try {
+            return work.run(context);
+        } catch (SkepException e) {
+            context.fail(e.line());
+        } catch (IOException e) {
+            context.fail(Scratch.failure(e).line());
+        } catch (InterruptedException e) {
+            // If the leadership has ended instead, this result is rejected, and the next leader repeats the run.
+            context.fail("the run did not finish in " + TIMEOUT.toDays() + " days");
+        } catch (RuntimeException e) {
+            LOG.error("The {} failed", context.run().job(), e);
+            context.fail("internal error; see the leader's skepd log");
+        }
+        return "";
+    }
+}

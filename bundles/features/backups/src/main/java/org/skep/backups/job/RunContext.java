@@ -1,0 +1,79 @@
+package org.skep.backups.job;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.skep.api.SkepException;
+import org.skep.api.swarm.Swarm;
+import org.skep.backups.state.Job;
+
+/** Reports the progress of a run, and collects its problems, so that one failed volume does not end the run. */
+final class RunContext {
+
+    private static final int MAX_MESSAGES = 50;
+
+    interface Part {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private final Swarm swarm;
+    private final Job.Run run;
+    private final List<String> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    RunContext(Swarm swarm, Job.Run run) {
+        this.swarm = swarm;
+        this.run = run;
+    }
+
+    Swarm swarm() {
+        return swarm;
+    }
+
+    Job.Run run() {
+        return run;
+    }
+
+    String targetName() {
+        return run.job().target();
+    }
+
+    void showStep(String step) throws InterruptedException {
+        swarm.update(tx -> tx.put(Job.RUN, run.job().key(), run.at(step)));
+    }
+
+    /** Runs a part of the work, and records its failure. */
+    void attempt(String subject, Part part) throws IOException, InterruptedException {
+        try {
+            part.run();
+        } catch (SkepException e) {
+            fail(subject + ": " + e.line());
+        }
+    }
+
+    void fail(String problem) {
+        problems.add(problem);
+    }
+
+    void warn(String warning) {
+        warnings.add(warning);
+    }
+
+    boolean hasFailed() {
+        return !problems.isEmpty();
+    }
+
+    Job.Result result(String summary) {
+        return new Job.Result(run.job(), run.id(), swarm.now(), summary, limited(problems), limited(warnings));
+    }
+
+    private static List<String> limited(List<String> messages) {
+        return messages.size() <= MAX_MESSAGES
+                ? messages
+                : Stream.concat(
+                                messages.stream().limit(MAX_MESSAGES),
+                                Stream.of(messages.size() - MAX_MESSAGES + " more"))
+                        .toList();
+    }
+}

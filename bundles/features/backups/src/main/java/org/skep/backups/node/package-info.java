@@ -1,0 +1,2 @@
+/** The part of a restore that runs on each node. */
+package org.skep.backups.node;

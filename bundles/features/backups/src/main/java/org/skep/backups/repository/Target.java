@@ -1,0 +1,186 @@
+package org.skep.backups.repository;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.file.DirectoryTree;
+import org.skep.api.util.Sha256;
+import org.skep.protocol.DeletionRules;
+import org.skep.protocol.volume.StoredBackupTarget;
+import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.store.backup.Backup;
+import org.skep.store.backup.BackupFile;
+import org.skep.store.backup.Passphrase;
+import org.skep.volumes.restic.ResticRepository;
+
+/**
+ * The restic repositories of a backup target, as this node reaches them. Each volume has a repository, and each snapshot
+ * in the repository {@code _swarm} is one backup of the swarm:
+ *
+ * <pre>
+ * swarm/state           a {@link BackupFile}, so that the secrets are never unencrypted on a disk
+ * swarm/images/DIGEST   as in the state directory
+ * swarm/files/DIGEST    as in the state directory
+ * </pre>
+ *
+ * The series of such a snapshot is the ID of the swarm.
+ */
+public final class Target {
+
+    public static final String IMAGES = "images";
+    public static final String PLUGINS = "files";
+
+    /** The name of a volume cannot start with an underscore. */
+    private static final String STATE_REPOSITORY = "_swarm";
+
+    private static final String ROOT = "swarm";
+    private static final String STATE_FILE = "state";
+
+    private final Path stateDir;
+    private final StoredBackupTarget stored;
+
+    public Target(Path stateDir, StoredBackupTarget stored) {
+        this.stateDir = stateDir;
+        this.stored = stored;
+    }
+
+    public String location() {
+        return stored.getTarget().getRepository();
+    }
+
+    public ResticRepository volume(String name) {
+        return new ResticRepository("restic", cache(), stored, name);
+    }
+
+    private Path cache() {
+        return stateDir.resolve("restic-cache").toAbsolutePath();
+    }
+
+    /** restic keeps a damaged file in its cache, even after the repository was repaired. */
+    public void clearCache() throws IOException {
+        DirectoryTree.delete(cache());
+    }
+
+    public ResticRepository state() {
+        return volume(STATE_REPOSITORY);
+    }
+
+    public Scratch scratch() throws IOException {
+        return Scratch.create(stateDir);
+    }
+
+    /** Returns the backups, oldest first. */
+    public List<VolumeSnapshot> backups() throws InterruptedException {
+        return state().snapshots().orElse(List.of());
+    }
+
+    /** Returns the backups of one swarm, oldest first. */
+    public List<VolumeSnapshot> backupsOf(String swarmId) throws InterruptedException {
+        return backups().stream()
+                .filter(backup -> backup.getSeries().equals(swarmId))
+                .toList();
+    }
+
+    /**
+     * Downloads and decrypts the state of one of the backups.
+     *
+     * @param prefix the start of the backup's ID; empty for the newest backup
+     */
+    public BackupContent open(List<VolumeSnapshot> backups, String prefix) throws IOException, InterruptedException {
+        String id = select(backups, prefix).getId();
+        try (Scratch scratch = scratch()) {
+            byte[] file = Files.readAllBytes(
+                    download(id, scratch, List.of(STATE_FILE)).resolve(STATE_FILE));
+            return new BackupContent(id, BackupFile.open("backup " + DeletionRules.shortId(id), file, passphrase()));
+        }
+    }
+
+    private VolumeSnapshot select(List<VolumeSnapshot> backups, String prefix) {
+        List<VolumeSnapshot> matches = backups.stream()
+                .filter(backup -> backup.getId().startsWith(prefix))
+                .toList();
+        if (matches.isEmpty()) {
+            throw SkepException.user(
+                    ErrorCodes.NOT_FOUND,
+                    location() + " has no backup " + (prefix.isEmpty() ? "of the swarm" : prefix),
+                    backups.isEmpty()
+                            ? "use the location of a target that \"swarm backup --target\" has written to"
+                            : "--list shows the backups");
+        }
+        // The newest backup may be of an empty swarm that was created after the loss.
+        if (matches.stream()
+                        .map(prefix.isEmpty() ? VolumeSnapshot::getSeries : VolumeSnapshot::getId)
+                        .distinct()
+                        .count()
+                > 1) {
+            throw SkepException.user(
+                    "AMBIGUOUS",
+                    location()
+                            + (prefix.isEmpty()
+                                    ? " has backups of several swarms"
+                                    : " has several backups that match " + prefix),
+                    "choose a backup with --backup; --list shows the backups");
+        }
+        return matches.get(matches.size() - 1);
+    }
+
+    /** Downloads some paths of a backup, and returns the directory that contains them. */
+    public Path download(String id, Scratch scratch, List<String> paths) throws InterruptedException {
+        state().restore(
+                        id,
+                        scratch.path(),
+                        paths.stream().map(path -> "/" + ROOT + "/" + path).toArray(String[]::new));
+        return scratch.path().resolve(ROOT);
+    }
+
+    /** Adds files of the state directory to the next backup, and returns their size. A link keeps a file that is pruned meanwhile. */
+    public long stage(Scratch scratch, String directory, Collection<String> digests) throws IOException {
+        Path staged = Files.createDirectories(scratch.path().resolve(ROOT).resolve(directory));
+        long bytes = 0;
+        for (String digest : digests) {
+            Path file = stateDir.resolve(directory).resolve(digest);
+            try (DigestInputStream content = new DigestInputStream(Files.newInputStream(file), Sha256.newDigest())) {
+                bytes += content.transferTo(OutputStream.nullOutputStream());
+                if (!HexFormat.of()
+                        .formatHex(content.getMessageDigest().digest())
+                        .equals(digest)) {
+                    throw SkepException.state(
+                            "BACKUP_FAILED",
+                            "the leader's file " + file + " is damaged",
+                            "delete the file, so that Skep fetches it from another manager");
+                }
+            }
+            if (Files.getFileStore(file).equals(Files.getFileStore(staged))) {
+                Files.createLink(staged.resolve(digest), file);
+            } else {
+                Files.copy(file, staged.resolve(digest));
+            }
+        }
+        return bytes;
+    }
+
+    /**
+     * Saves the state with the staged files, and returns the short ID of the backup.
+     *
+     * @param backupIds the runs whose snapshots of volumes the backup requires
+     */
+    public String save(Scratch scratch, Backup backup, List<String> backupIds)
+            throws IOException, InterruptedException {
+        Path root = Files.createDirectories(scratch.path().resolve(ROOT));
+        Files.write(root.resolve(STATE_FILE), BackupFile.seal(backup, passphrase()));
+        return DeletionRules.shortId(
+                state().save(root, backup.cluster().getId(), backupIds).getSnapshotId());
+    }
+
+    /** The password of an existing target may be shorter than a passphrase must be. */
+    private Passphrase passphrase() {
+        return Passphrase.of("skep-backup:" + stored.getPassword());
+    }
+}

@@ -1,0 +1,2 @@
+/** Reads and writes the backups in a target. */
+package org.skep.backups.repository;

@@ -1,0 +1,163 @@
+package org.skep.backups.restore;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.backups.coverage.DataInventory;
+import org.skep.backups.repository.BackupContent;
+import org.skep.backups.state.Restore;
+import org.skep.backups.state.SavedVolume;
+import org.skep.control.server.stack.StackMembers;
+import org.skep.control.server.volume.BackupTargets;
+import org.skep.pki.Blacklist;
+import org.skep.protocol.Cluster;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.advice.RecoveryAdvice;
+import org.skep.protocol.store.ObjectChange;
+import org.skep.protocol.volume.PendingRestore;
+import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.protocol.volume.StoredBackupTarget;
+import org.skep.protocol.volume.SwarmRestoreMode;
+import org.skep.store.View;
+import org.skep.store.backup.Backup;
+import org.skep.store.backup.Inventory;
+
+/** Converts a backup to the state from which a restore starts. */
+public record RestoredState(BackupContent backup) {
+
+    private record Slot(String serviceId, long number) {
+        static Slot of(Task task) {
+            return new Slot(task.getServiceId(), task.getSlot());
+        }
+    }
+
+    /**
+     * Returns a swarm without nodes, whose volumes wait for their data. The old nodes are revoked, so that a rehearsal
+     * neither contacts nor admits the hosts of the running swarm.
+     *
+     * @param access the location and the credentials that opened the backup, which may have changed since the backup
+     */
+    public Backup forNewHosts(StoredBackupTarget access, int minNodes, boolean rehearsal, Instant now) {
+        View saved = backup.objects();
+        String target = backup.description().target();
+        Set<Slot> unfinished = saved.tasks().all().stream()
+                .filter(task -> task.getStatus().getState().getNumber() <= TaskState.RUNNING_VALUE)
+                .map(Slot::of)
+                .collect(Collectors.toSet());
+        Stream<ObjectChange> objects = Inventory.of(saved)
+                .filter(object -> !object.hasNode())
+                // The tasks of finished slots stay, so that a completed job does not run again.
+                .filter(object -> !object.hasTask()
+                        || object.getTask().getSlot() != 0 && !unfinished.contains(Slot.of(object.getTask())))
+                .map(object -> switch (object.getObjectCase()) {
+                    case CLUSTER ->
+                        object.toBuilder().setCluster(cluster(rehearsal, now)).build();
+                    case VOLUME ->
+                        object.toBuilder()
+                                .setVolume(withoutData(object.getVolume(), rehearsal))
+                                .build();
+                    case SECRET ->
+                        Names.of(object.getSecret()).equals(BackupTargets.secretName(target))
+                                ? withAccess(object, target, access)
+                                : object;
+                    default -> object;
+                });
+        Restore restore = new Restore(access.getTarget().getRepository(), backup.id(), minNodes, false);
+        return backup.withObjects(
+                Stream.concat(objects, Stream.of(BackupContent.resource(Restore.TYPE, Restore.NAME, restore))));
+    }
+
+    private Cluster cluster(boolean rehearsal, Instant now) {
+        Cluster cluster = backup.state().cluster();
+        for (Node node : backup.objects().nodes().all()) {
+            cluster = Blacklist.add(cluster, node, now);
+        }
+        return cluster.toBuilder()
+                .setRestoreMode(rehearsal ? SwarmRestoreMode.REHEARSAL : SwarmRestoreMode.RESTORING)
+                .build();
+    }
+
+    private static ObjectChange withAccess(ObjectChange secret, String name, StoredBackupTarget access) {
+        ObjectChange.Builder changed = secret.toBuilder();
+        changed.getSecretBuilder()
+                .getSpecBuilder()
+                .setData(access.toBuilder()
+                        .setTarget(access.getTarget().toBuilder().setName(name))
+                        .build()
+                        .toByteString());
+        return changed.build();
+    }
+
+    private Volume withoutData(Volume volume, boolean rehearsal) {
+        Volume.Builder changed = volume.toBuilder()
+                .clearLocations()
+                .clearPublishStatus()
+                .clearPendingRestore()
+                .clearRestored()
+                .clearUndecided()
+                .setSearched(true);
+        // The leader computes the next due time again, so that the volume's missed backups do not run.
+        changed.getBackupBuilder().clearRestoreNodeIds().clearSchedule().clearNextRunAt();
+        pendingRestore(volume, backup.description().target()).ifPresent(changed::setPendingRestore);
+        if (rehearsal && DataInventory.isExternal(volume)) {
+            changed.getPendingRestoreBuilder()
+                    .setObstacle("a rehearsal does not mount external storage, which the running swarm may use");
+        }
+        return changed.build();
+    }
+
+    /** Returns the objects for {@link org.skep.control.Backups#restoreStack}, with the current locations. A volume without a snapshot keeps its data. */
+    public Backup forStack(String stack, String target, View current) {
+        StackMembers members = new StackMembers(stack, backup.objects());
+        return backup.withObjects(Inventory.of(backup.objects())
+                .filter(object -> !object.hasPluginResource())
+                .map(object -> {
+                    if (!object.hasVolume()) {
+                        return object;
+                    }
+                    Volume volume = object.getVolume();
+                    Volume live = current.volumes().named(Names.of(volume)).orElse(Volume.getDefaultInstance());
+                    Volume.Builder changed = volume.toBuilder()
+                            .clearPendingRestore()
+                            .clearLocations()
+                            .addAllLocations(live.getLocationsList());
+                    boolean keepsData = backup.snapshotOf(volume).isEmpty() && DataInventory.hasLocalData(live);
+                    if (members.includes(volume.getSpec().getAnnotations()) && !keepsData) {
+                        pendingRestore(volume, target).ifPresent(changed::setPendingRestore);
+                    }
+                    return object.toBuilder().setVolume(changed).build();
+                }));
+    }
+
+    private Optional<PendingRestore> pendingRestore(Volume volume, String target) {
+        PendingRestore.Builder pending = PendingRestore.newBuilder()
+                .setFormerHostname(VolumeLocations.current(volume).stream()
+                        .map(VolumeLocations::nodeName)
+                        .findFirst()
+                        .orElse(volume.getPendingRestore().getFormerHostname()));
+        Optional<SavedVolume> saved = backup.snapshotOf(volume);
+        if (saved.isPresent()) {
+            pending.getSelectionBuilder()
+                    .setTarget(target)
+                    .setSnapshot(saved.get().snapshot());
+            return Optional.of(pending.setSizeBytes(saved.get().sizeBytes()).build());
+        }
+        return DataInventory.hasLocalData(volume)
+                        && !volume.getPendingDelete()
+                        && volume.getSpec().getRelocate() != RelocatePolicy.EMPTY
+                ? Optional.of(pending.setObstacle("the backup lacks the data; "
+                                + new RecoveryAdvice(volume.toBuilder()
+                                                .clearLocations()
+                                                .build())
+                                        .all())
+                        .build())
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,2 @@
+/** The plug-in's resources, which backups also contain. */
+package org.skep.backups.state;

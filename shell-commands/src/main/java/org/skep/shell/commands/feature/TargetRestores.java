@@ -1,0 +1,19 @@
+package org.skep.shell.commands.feature;
+
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.swarm.SecretValue;
+import org.skep.store.backup.Backup;
+
+/** Runs {@code swarm restore} for backup targets. */
+public interface TargetRestores {
+
+    /** Makes this node the first manager of the restored swarm. */
+    interface SwarmCreator {
+        void create(Backup state) throws InterruptedException;
+    }
+
+    record Request(TargetRestoreOptions options, SecretValue password, boolean dryRun, boolean force) {}
+
+    Outcome run(Request request, SwarmCreator creator, Session session) throws InterruptedException;
+}
