@@ -149,6 +149,15 @@ class CanaryTest {
     }
 
     @Test
+    void scalingDownKeepsCanary() {
+        update(web(3));
+        String canary = task(false).id();
+        deploy(web(2).image(V2));
+        assertThat(images()).containsExactly(V1, V1, V2);
+        assertThat(task(false).id()).isEqualTo(canary);
+    }
+
+    @Test
     void secondDeployReplacesCanaryAndKeepsRollbackTarget() {
         update(web(2));
         deploy(web(2).image(V3));

@@ -14,6 +14,7 @@ import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.RestartSupervisor;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -40,6 +41,8 @@ public final class ReplicatedOrchestrator implements ModeOrchestrator {
         } else {
             empty.forEach(slot -> remove(plan, slot));
             List<Slot> order = removalOrder(filled);
+            // A new canary in another slot would have to pass the checks again.
+            order.sort(Comparator.comparing(slot -> hasCanary(service, slot)));
             order.subList(0, (int) -replicaDeficit).forEach(slot -> remove(plan, slot));
             order.subList((int) -replicaDeficit, order.size())
                     .forEach(slot -> RestartSupervisor.reconcileSlot(plan, slot));
@@ -77,6 +80,12 @@ public final class ReplicatedOrchestrator implements ModeOrchestrator {
                 remaining--;
             }
         }
+    }
+
+    private static boolean hasCanary(Service service, Slot slot) {
+        return CheckedUpdates.isUnpromoted(service)
+                && slot.activeTasks().stream()
+                        .anyMatch(task -> task.getSpecVersion().equals(service.getSpecVersion()));
     }
 
     private static void remove(ServicePlan plan, Slot slot) {
