@@ -59,9 +59,7 @@ record GitStack(String name, Source source, SwarmView view) {
     }
 
     List<ServiceInfo> services() {
-        return view.services().stream()
-                .filter(service -> service.definition().stack().equals(Optional.of(name)))
-                .toList();
+        return view.services(name);
     }
 
     Map<String, Long> serviceRevisions() {
@@ -69,9 +67,7 @@ record GitStack(String name, Source source, SwarmView view) {
     }
 
     List<ReleaseInfo> revisions() {
-        return view.releases().stream()
-                .filter(release -> release.stack().equals(name))
-                .toList();
+        return view.releases(name);
     }
 
     /** Identifies the rollbacks of the stack and its services that users have made. */

@@ -1,6 +1,7 @@
 package org.skep.releases;
 
 import java.util.List;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -8,17 +9,14 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
-import org.skep.api.command.Outcome;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
-import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code service promote}. */
@@ -27,30 +25,20 @@ import picocli.CommandLine.Parameters;
 @Requires(Role.OPERATOR)
 @StackScoped
 @Command(name = "promote", description = "Continue an update beyond its canaries")
-public final class ServicePromote implements ShellCommand {
+public final class ServicePromote extends PromoteCommand {
     @Parameters(paramLabel = "SERVICE", description = "Service name or ID")
     private String name;
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the end of the update")
-    private boolean detach;
-
-    private final Swarm swarm;
-
     @Activate
     public ServicePromote(@Reference Swarm swarm) {
-        this.swarm = swarm;
+        super(swarm);
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
-        return new Promotion(swarm, session).run(this::select, detach);
-    }
-
-    private List<ServiceInfo> select(SwarmView view) {
-        return List.of(view.service(name)
+    Selection select(SwarmView view) {
+        ServiceInfo service = view.service(name)
                 .orElseThrow(() -> SkepException.user(
-                        ErrorCodes.NOT_FOUND, "service " + name + " not found", "see \"service ls\"")));
+                        ErrorCodes.NOT_FOUND, "service " + name + " not found", "see \"service ls\""));
+        return new Selection(List.of(service), Optional.empty(), "service ps " + service.name());
     }
 }

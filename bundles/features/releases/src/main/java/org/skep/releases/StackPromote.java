@@ -8,17 +8,16 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
-import org.skep.api.command.Outcome;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
-import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.swarm.ReleaseInfo;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
+import org.skep.api.swarm.UpdateInfo;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code stack promote}. */
@@ -27,31 +26,21 @@ import picocli.CommandLine.Parameters;
 @Requires(Role.OPERATOR)
 @StackScoped
 @Command(name = "promote", description = "Promote all canaries of a stack")
-public final class StackPromote implements ShellCommand {
+public final class StackPromote extends PromoteCommand {
     @Parameters(paramLabel = "STACK", description = "Name of the stack")
     private String name;
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the end of the update")
-    private boolean detach;
-
-    private final Swarm swarm;
-
     @Activate
     public StackPromote(@Reference Swarm swarm) {
-        this.swarm = swarm;
+        super(swarm);
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
-        return new Promotion(swarm, session).run(this::select, detach);
-    }
-
-    private List<ServiceInfo> select(SwarmView view) {
-        List<ServiceInfo> services = view.services().stream()
-                .filter(service -> service.definition().stack().equals(Optional.of(name)))
-                .filter(Promotion::hasCanaries)
+    Selection select(SwarmView view) {
+        List<ServiceInfo> services = view.services(name).stream()
+                .filter(service -> service.checkedUpdate()
+                        .filter(update -> update.stage() != UpdateInfo.Stage.ROLLING)
+                        .isPresent())
                 .toList();
         if (services.isEmpty()) {
             throw SkepException.state(
@@ -59,6 +48,10 @@ public final class StackPromote implements ShellCommand {
                     "cannot promote stack " + name + ": no service of such a stack has canaries",
                     "see \"stack history " + name + "\"");
         }
-        return services;
+        // The canaries of a "service update" belong to no release.
+        Optional<ReleaseInfo> release = view.releases(name).stream()
+                .findFirst()
+                .filter(newest -> newest.result() == ReleaseInfo.Result.IN_PROGRESS);
+        return new Selection(services, release, "stack ps " + name);
     }
 }

@@ -23,6 +23,13 @@ public interface SwarmView {
     /** Returns all services, sorted by name. */
     List<ServiceInfo> services();
 
+    /** Returns the services of one stack. */
+    default List<ServiceInfo> services(String stack) {
+        return services().stream()
+                .filter(service -> service.definition().stack().equals(Optional.of(stack)))
+                .toList();
+    }
+
     /** Finds a service by its full ID or its name. */
     Optional<ServiceInfo> service(String idOrName);
 
@@ -36,6 +43,13 @@ public interface SwarmView {
 
     /** Returns the releases of all stacks, newest first within each stack. */
     List<ReleaseInfo> releases();
+
+    /** Returns the releases of one stack, newest first. */
+    default List<ReleaseInfo> releases(String stack) {
+        return releases().stream()
+                .filter(release -> release.stack().equals(stack))
+                .toList();
+    }
 
     ManagerHealth managers();
 
