@@ -28,7 +28,7 @@ record ServiceEndpointExplainer(View view, Service service) {
         // Report the published ports that are already in use on a node.
         lines.addAll(TakenPorts.of(service, view.nodes().all()));
         if (lines.isEmpty()) {
-            lines.add("publishes no port, so it is not reachable from outside the swarm");
+            lines.add("publishes no port, so clients outside the swarm need a route");
         }
         List<String> networks = service.getSpec().getTask().getNetworksList().stream()
                 .flatMap(attachment -> describeAttachment(attachment).stream())

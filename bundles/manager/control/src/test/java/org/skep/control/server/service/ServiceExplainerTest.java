@@ -85,7 +85,7 @@ class ServiceExplainerTest {
         manager.givenTask(webTask("t1", TaskState.RUNNING, ""));
         assertThat(taskAccess())
                 .containsExactly(
-                        "publishes no port, so it is not reachable from outside the swarm",
+                        "publishes no port, so clients outside the swarm need a route",
                         "is not attached to a network that other services can use");
 
         PortConfig port = PortConfig.newBuilder().setPublishedPort(80).build();
