@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.FaultySite;
 import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.cluster.support.WebhookReceiver;
 import org.skep.itests.hosts.BackgroundProcess;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
@@ -28,14 +29,16 @@ class ReleasesIT {
     private VirtualHost client;
 
     @Test
-    void promotesGoodReleasesAndRollsBackBadReleases() {
+    void promotesGoodReleasesAndRollsBackBadReleases() throws InterruptedException {
         hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
         swarm = SwarmFixture.of(hosts.all(), List.of());
         client = swarm.followers().get(0);
         deploy("", FaultySite.stack(1, 0, CANARY)).expectSuccess();
         awaitVersions("v1");
         underLoad(this::rollsBackBadRelease);
+        rollsBackAfterFailedPreStartStep();
         underLoad(this::promotesOnRequest);
+        announcesBlueGreenRelease();
         rollsBackAfterLossOfLeader();
     }
 
@@ -65,6 +68,15 @@ class ReleasesIT {
                 .contains("Release 2 of stack shop (by local) was rolled back: shop_web"));
     }
 
+    private void rollsBackAfterFailedPreStartStep() {
+        Set<String> tasks = swarm.awaitRunning("shop_web", 3);
+        String file = FaultySite.stack(2, 0, CANARY) + "    pre_start: [{command: 'false'}]\n" + ADDED_SERVICE;
+        assertThat(deploy("", file).expect(1).err())
+                .contains("stack shop was rolled back: shop_web: update paused because pre-start step 1 failed");
+        assertThat(swarm.awaitRunning("shop_web", 3)).isEqualTo(tasks);
+        assertThat(table(client, "service ls", "Name")).containsExactly(List.of("shop_web"));
+    }
+
     private void promotesOnRequest() {
         Result deployed = deploy("", FaultySite.stack(3, 0, CANARY));
         assertThat(deployed.expectSuccess()).contains("stack promote shop");
@@ -72,27 +84,40 @@ class ReleasesIT {
         awaitVersions("v1", "v3");
         assertThat(results()).startsWith("In progress");
         assertThat(client.skep("stack promote shop").expectSuccess()).contains("Promoting service shop_web");
+        assertThat(results()).startsWith("Succeeded");
         awaitVersions("v3");
-        eventually("the release has a result", () -> results().get(0).equals("Succeeded"));
         assertThat(client.skep("service promote shop_web").expect(1).err()).contains("the service has no canaries");
+    }
+
+    private void announcesBlueGreenRelease() throws InterruptedException {
+        try (WebhookReceiver receiver = new WebhookReceiver(hosts, 204)) {
+            swarm.skep("notifier create team --type webhook --releases --url " + WebhookReceiver.URL);
+            deploy("", FaultySite.stack(4, 0, "canary: 3, canary-weight: 0")).expectSuccess();
+            Set<String> tasks = swarm.awaitRunning("shop_web", 6);
+            awaitVersions("v3");
+            client.skep("stack promote shop").expectSuccess();
+            awaitVersions("v4");
+            assertThat(swarm.awaitRunning("shop_web", 3)).isSubsetOf(tasks);
+            receiver.await("Release 7 of stack shop (by local) succeeded");
+        }
     }
 
     /** No client waits, and the canary gets no requests until the leader has failed. */
     private void rollsBackAfterLossOfLeader() {
-        deploy("--detach", FaultySite.stack(4, 100, "canary: 1, canary-weight: 0, max-error-rate: 5, auto-promote: 1h"))
+        deploy("--detach", FaultySite.stack(5, 100, "canary: 1, canary-weight: 0, max-error-rate: 5, auto-promote: 1h"))
                 .expectSuccess();
         swarm.awaitRunning("shop_web", 4);
         VirtualHost leader = swarm.leader();
         client = hosts.all().stream().filter(host -> host != leader).findFirst().orElseThrow();
         leader.powerOff();
         swarm.awaitRunning("shop_web", 4, leader);
-        awaitVersions("v3");
+        awaitVersions("v4");
         client.skep("service update --detach --update-canary-weight 20 shop_web")
                 .expectSuccess();
         underLoad(() -> eventually(
                 "the stack is rolled back", () -> results().subList(0, 2).equals(List.of("Succeeded", "Rolled back"))));
         swarm.awaitRunning("shop_web", 3, leader);
-        awaitVersions("v3");
+        awaitVersions("v4");
     }
 
     private Result deploy(String options, String file) {
