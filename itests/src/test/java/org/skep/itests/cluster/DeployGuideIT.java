@@ -68,11 +68,12 @@ class DeployGuideIT {
 
         assertThat(follow("Run the nightly job").expectSuccess()).contains("Honey: 1 ordered");
 
-        follow("Back up the database").expectSuccess();
+        follow("Back up the shop").expectSuccess();
+        swarm.skep("backup-target verify offsite --no-schedule");
         assertThat(backups.resolve("shop_data/snapshots")).isNotEmptyDirectory();
         awaitPage("Honey: 1 ordered");
         assertThat(follow("Open the site").expectSuccess()).contains("Honey: 2 ordered");
-        follow("Restore the database").expectSuccess();
+        follow("Restore the shop").expectSuccess();
         awaitPage("Honey: 1 ordered");
 
         follow("Deploy from Git").expectSuccess();
@@ -114,6 +115,8 @@ class DeployGuideIT {
     private Result follow(String heading) throws IOException {
         String commands = commandsOf(heading)
                 .replace("/mnt/backups", backups.toString())
+                // A scheduled backup would stop the database during the test.
+                .replace("0 3 * * *", "0 3 29 2 *")
                 .replace("git@git.example.com:acme/shop.git", git.url())
                 .replace("SHA256:FINGERPRINT", git.fingerprint());
         Path bin = Path.of(Distribution.unpack().skep()).getParent();

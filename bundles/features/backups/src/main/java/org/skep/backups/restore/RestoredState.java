@@ -15,6 +15,7 @@ import org.skep.pki.Blacklist;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
+import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
@@ -55,7 +56,7 @@ public record RestoredState(BackupContent backup) {
                 .filter(object -> !object.hasNode())
                 // The tasks of finished slots stay, so that a completed job does not run again.
                 .filter(object -> !object.hasTask()
-                        || object.getTask().getSlot() != 0 && !unfinished.contains(Slot.of(object.getTask())))
+                        || isReplicated(object.getTask()) && !unfinished.contains(Slot.of(object.getTask())))
                 .map(object -> switch (object.getObjectCase()) {
                     case CLUSTER ->
                         object.toBuilder().setCluster(cluster(rehearsal, now)).build();
@@ -72,6 +73,15 @@ public record RestoredState(BackupContent backup) {
         Restore restore = new Restore(access.getTarget().getRepository(), backup.id(), minNodes, false);
         return backup.withObjects(
                 Stream.concat(objects, Stream.of(BackupContent.resource(Restore.TYPE, Restore.NAME, restore))));
+    }
+
+    private boolean isReplicated(Task task) {
+        return backup.objects()
+                .services()
+                .get(task.getServiceId())
+                .map(Service::getSpec)
+                .filter(spec -> spec.hasReplicated() || spec.hasReplicatedJob())
+                .isPresent();
     }
 
     private Cluster cluster(boolean rehearsal, Instant now) {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = {
-            "Create a target for volume backups",
+            "Create a target for backups",
             "The values of the secrets are copied. Keep the password outside the swarm too."
         })
 public final class BackupTargetCreate implements ShellCommand {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"backup-target ls", "backup-target list"})
 @Needs(Permission.READ)
-@Command(name = "ls", description = "List targets for volume backups")
+@Command(name = "ls", description = "List targets for backups")
 public final class BackupTargetLs implements ShellCommand {
 
     @Mixin
