@@ -242,9 +242,10 @@ record RollbackPlanner(MigrationContext context, Findings findings) {
         for (Volume volume : migratedVolumes()) {
             if (volume.getSpec().hasBackup()) {
                 String schedule = volume.getSpec().getBackup().getSchedule();
+                String target = volume.getSpec().getBackup().getTarget();
                 changes.add("volume " + Names.of(volume) + " got "
                         + (schedule.isEmpty() ? "backup settings" : "the backup schedule \"" + schedule + "\"")
-                        + " for target " + volume.getSpec().getBackup().getTarget());
+                        + (target.isEmpty() ? "" : " for target " + target));
             }
         }
         return changes;

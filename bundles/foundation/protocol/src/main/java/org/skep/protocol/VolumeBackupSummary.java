@@ -2,6 +2,7 @@ package org.skep.protocol;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeBackupStatus;
 
@@ -22,6 +23,13 @@ public record VolumeBackupSummary(Volume volume) {
                 .findFirst()
                 .filter(VolumeBackupRun::hasProblem)
                 .isPresent();
+    }
+
+    /** Returns the backups that are not parts of backups of the swarm, newest first. */
+    public Stream<VolumeBackupRun> ownBackups() {
+        return volume.getBackup().getRunsList().stream()
+                .filter(run ->
+                        run.hasBackup() && run.getBackup().getSwarmBackupId().isEmpty());
     }
 
     /** Names the operation of a run. */

@@ -48,11 +48,21 @@ class VolumeExtensionTest {
                 .containsExactly("dump", "a b");
     }
 
+    @Test
+    void mapsSettingsWithoutATarget() {
+        assertThat(spec("{x-skep: {backup: {verify: count, exclude: true}}}").getBackup())
+                .isEqualTo(VolumeBackupPolicy.newBuilder()
+                        .addAllVerify(List.of("sh", "-c", "count"))
+                        .setExclude(true)
+                        .build());
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "{x-skep: {backup: {mode: stop}}} | there is no target",
+                "{x-skep: {backup: {schedule: 0 3 * * *}}} | there is no target",
+                "{x-skep: {backup: {keep: {last: 1}}}} | there is no target",
                 "{x-skep: {backup: {target: t, mode: cold}}} | is not one of live, stop",
                 "{x-skep: {relocate: never}} | is not one of copy, wait, empty",
                 "{x-skep: {backups: {target: t}}} | has no key"

@@ -8,6 +8,7 @@ import org.skep.api.swarm.BackupInfo;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeBackupStatus;
 import org.skep.store.View;
@@ -53,9 +54,9 @@ final class BackupInfos {
                         .map(run -> run.getProblem().getMessage()));
     }
 
-    /** Returns the runs that are not restores, newest first. */
+    /** Backups of the swarm have their own alerts. */
     private static Stream<VolumeBackupRun> backupRuns(Volume volume) {
-        return volume.getBackup().getRunsList().stream().filter(VolumeBackupRun::hasBackup);
+        return new VolumeBackupSummary(volume).ownBackups();
     }
 
     private static boolean isFinished(VolumeBackupRun run) {

@@ -5,6 +5,7 @@ import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.control.server.NodeCall;
 import org.skep.control.support.ControlErrors;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
@@ -67,6 +68,19 @@ record BackupNodes(View view) {
                     "upgrade the node first");
         }
         return node;
+    }
+
+    static boolean supportsSwarmBackups(Node node) {
+        return node.getDescription().getFeatureLevel() >= FeatureLevel.SWARM_BACKUPS;
+    }
+
+    static void requireSwarmBackups(Node node) {
+        if (!supportsSwarmBackups(node)) {
+            throw SkepException.state(
+                    "OLDER_NODE",
+                    "Skep on node " + Names.of(node) + " does not support backups of the whole swarm or restore tests",
+                    "upgrade the node first");
+        }
     }
 
     /** A paused or drained node would not start the replacements of stopped tasks. */

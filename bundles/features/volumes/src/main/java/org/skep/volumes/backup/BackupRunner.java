@@ -124,6 +124,10 @@ final class BackupRunner implements Runnable {
 
     private void backUp(VolumeBackupPolicy policy) throws InterruptedException {
         Node node = new BackupNodes(store.view()).withData(volume(), "");
+        if (!policy.getSwarmBackupId().isEmpty()) {
+            // An older node would not tag the snapshot.
+            BackupNodes.requireSwarmBackups(node);
+        }
         VolumeBackupStep.Builder step = step(policy.getTarget(), volumeName)
                 .setKeep(policy.getKeep())
                 .setSwarmBackupId(policy.getSwarmBackupId());

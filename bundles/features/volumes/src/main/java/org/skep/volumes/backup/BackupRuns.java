@@ -1,6 +1,8 @@
 package org.skep.volumes.backup;
 
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -39,8 +41,20 @@ final class BackupRuns {
                 .setBackup(status.toBuilder()
                         .clearRuns()
                         .addRuns(run.setId(Ids.random()).setQueuedAt(Times.timestamp(now)))
-                        .addAllRuns(status.getRunsList().subList(0, Math.min(status.getRunsCount(), MAX_RUNS - 1))))
+                        .addAllRuns(retainedRuns(volume)))
                 .build();
+    }
+
+    /** Makes room for one run. A failure of the volume's last own backup stays, because its alert depends on the run. */
+    private static List<VolumeBackupRun> retainedRuns(Volume volume) {
+        List<VolumeBackupRun> runs = volume.getBackup().getRunsList();
+        List<VolumeBackupRun> retained = new ArrayList<>(runs.subList(0, Math.min(runs.size(), MAX_RUNS - 1)));
+        new VolumeBackupSummary(volume)
+                .ownBackups()
+                .findFirst()
+                .filter(last -> last.hasProblem() && !retained.contains(last))
+                .ifPresent(failed -> retained.set(retained.size() - 1, failed));
+        return retained;
     }
 
     /** Changes the run if it is still active. */

@@ -93,7 +93,7 @@ public final class VolumeBackupOperations implements ControlMethods {
             Volume volume = ReferenceResolver.volume(tx, request.getReference());
             VolumeSpec.Builder spec = volume.getSpec().toBuilder().clearBackup();
             if (request.hasPolicy()) {
-                BackupPolicyValidator.check(tx, volume, request.getPolicy());
+                BackupPolicyValidator.checkStored(tx, volume, request.getPolicy());
                 spec.setBackup(request.getPolicy());
             }
             tx.update(volume.toBuilder().setSpec(spec).build());

@@ -40,19 +40,35 @@ public final class BackupPolicyOptions {
             description = "Time limit of a backup (default 1h in mode stop, otherwise 24h)")
     private com.google.protobuf.Duration timeout;
 
+    @Option(
+            names = "--verify",
+            paramLabel = "COMMAND",
+            description = "Shell command that must succeed on a restored copy in a restore test")
+    private String verify;
+
+    @Option(names = "--exclude", description = "Leave the volume out of backups of the whole swarm")
+    private Boolean exclude;
+
     @Mixin
     private RetentionOptions retention = new RetentionOptions();
 
     boolean isSet() {
-        return Stream.<Object>of(target, mode, before, timeout).anyMatch(value -> value != null) || retention.isSet();
+        return Stream.<Object>of(target, mode, before, timeout, verify, exclude).anyMatch(value -> value != null)
+                || retention.isSet();
+    }
+
+    /** Returns whether a flag is given that has no effect on a single backup. */
+    boolean requiresSaving() {
+        return verify != null || exclude != null;
     }
 
     /** Changes only the settings whose flags are given. */
     VolumeBackupPolicy applyTo(VolumeBackupPolicy.Builder policy) {
         ifSet(target, value -> policy.setTarget(value));
         ifSet(mode, value -> policy.setMode(parseMode(value)));
-        ifSet(before, value -> policy.clearBefore()
-                .addAllBefore(value.isBlank() ? List.<String>of() : List.of("sh", "-c", value)));
+        ifSet(before, value -> policy.clearBefore().addAllBefore(shellCommand(value)));
+        ifSet(verify, value -> policy.clearVerify().addAllVerify(shellCommand(value)));
+        ifSet(exclude, value -> policy.setExclude(value));
         ifSet(timeout, value -> policy.setTimeout(value));
         retention.applyTo(policy);
         return policy.build();
@@ -70,5 +86,9 @@ public final class BackupPolicyOptions {
             case "stop" -> VolumeBackupPolicy.Mode.STOP;
             default -> throw SkepException.user("INVALID_ARGUMENT", "invalid --mode " + text, "use live or stop");
         };
+    }
+
+    private static List<String> shellCommand(String text) {
+        return text.isBlank() ? List.of() : List.of("sh", "-c", text);
     }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code volume backup}: backs up a volume now, or changes its schedule. */
+/** {@code volume backup}: backs up a volume now, or changes its backup settings. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("volume backup")
 @Needs(Permission.MANAGE_VOLUMES)
@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
         name = "backup",
         description = {
             "Back up a volume, or schedule its backups",
-            "Prints the ID of the snapshot. With --schedule, stores the settings and starts no backup."
+            "Prints the ID of the snapshot. With --save or --schedule, stores the settings and starts no backup."
         })
 public final class VolumeBackup implements ShellCommand {
 
@@ -47,6 +47,9 @@ public final class VolumeBackup implements ShellCommand {
 
     @Mixin
     private BackupPolicyOptions options = new BackupPolicyOptions();
+
+    @Option(names = "--save", description = "Store the settings, which backups of the whole swarm also use")
+    private boolean save;
 
     @Option(names = "--schedule", paramLabel = "CRON", description = "Back up regularly, such as '0 3 * * *' or @daily")
     private String schedule;
@@ -77,8 +80,9 @@ public final class VolumeBackup implements ShellCommand {
             control.leader().call(leader -> leader.cancelVolumeBackup(LeaderStub.reference(volume.getId())));
         } else if (noSchedule) {
             control.leader().call(leader -> leader.setVolumeBackupPolicy(request.build()));
-        } else if (schedule != null) {
-            stored.setSchedule(schedule).setTimezone(timezone == null ? stored.getTimezone() : timezone);
+        } else if (save || schedule != null) {
+            stored.setSchedule(schedule == null ? stored.getSchedule() : schedule)
+                    .setTimezone(timezone == null ? stored.getTimezone() : timezone);
             control.leader()
                     .call(leader -> leader.setVolumeBackupPolicy(
                             request.setPolicy(options.applyTo(stored)).build()));
@@ -102,11 +106,18 @@ public final class VolumeBackup implements ShellCommand {
     }
 
     private void checkFlags() {
-        if ((cancel || noSchedule) && (cancel == noSchedule || schedule != null || options.isSet())) {
+        if ((cancel || noSchedule) && (cancel == noSchedule || save || schedule != null || options.isSet())) {
             throw SkepException.user(
                     "INVALID_ARGUMENT",
                     (cancel ? "--cancel" : "--no-schedule") + " cannot be combined with other flags",
                     "");
+        }
+        if (options.requiresSaving() && !save && schedule == null) {
+            throw SkepException.user("INVALID_ARGUMENT", "--verify and --exclude require --save or --schedule", "");
+        }
+        if (save && schedule == null && !options.isSet()) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT", "--save requires a setting", "add a flag such as --mode or --verify");
         }
         if (timezone != null && schedule == null) {
             throw SkepException.user("INVALID_ARGUMENT", "--schedule-timezone requires --schedule", "");

@@ -31,6 +31,7 @@ import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.reach.ExecOutput;
@@ -65,6 +66,9 @@ class VolumeBackupsTest {
             VolumeBackupPolicy.newBuilder().setTarget("offsite").build();
     private static final VolumeBackupPolicy STOP =
             LIVE.toBuilder().setMode(VolumeBackupPolicy.Mode.STOP).build();
+
+    private static final VolumeBackupPolicy OF_SWARM =
+            LIVE.toBuilder().setSwarmBackupId("b1").build();
 
     private final ManagerFixture manager = ManagerFixture.leading();
     private final ManualLoops loops = new ManualLoops();
@@ -447,6 +451,57 @@ class VolumeBackupsTest {
         assertThat(nodes.steps).hasSize(4);
         manager.access.bindBroker(nodes);
         assertThat(backups.snapshots("data", selection("n1").build())).hasSize(1);
+    }
+
+    @Test
+    void onlySchedulesAndRetentionRequireATarget() {
+        VolumeBackupPolicy settings = STOP.toBuilder()
+                .clearTarget()
+                .addVerify("check")
+                .setExclude(true)
+                .build();
+        setPolicy(settings);
+        assertThat(volume().getSpec().getBackup()).isEqualTo(settings);
+
+        assertRefused(
+                "INVALID_ARGUMENT",
+                "has no backup target",
+                () -> setPolicy(settings.toBuilder().setSchedule("@daily").build()));
+        assertRefused(
+                "INVALID_ARGUMENT",
+                "has no backup target",
+                () -> setPolicy(settings.toBuilder()
+                        .setKeep(SnapshotRetention.newBuilder().setLast(1))
+                        .build()));
+        assertRefused("INVALID_ARGUMENT", "cannot name a backup of the swarm", () -> setPolicy(OF_SWARM));
+    }
+
+    @Test
+    void swarmBackupsKeepTheFailureOfTheVolumesOwnBackup() throws InterruptedException {
+        nodes.failingStep = Action.SAVE;
+        backups.backUp("data", LIVE);
+        VolumeBackupRun failed = awaitResult();
+        nodes.failingStep = Action.UNRECOGNIZED;
+
+        for (int i = 0; i < 6; i++) {
+            backups.backUp("data", OF_SWARM);
+            assertThat(awaitResult().getState()).isEqualTo(State.SUCCEEDED);
+        }
+
+        assertThat(volume().getBackup().getRunsList()).hasSize(5);
+        assertThat(new VolumeBackupSummary(volume()).ownBackups()).containsExactly(failed);
+    }
+
+    @Test
+    void swarmBackupFailsOnAnOlderNode() throws InterruptedException {
+        Node.Builder older = manager.store.view().nodes().get("n1").orElseThrow().toBuilder();
+        older.getDescriptionBuilder().setFeatureLevel(2);
+        manager.store.write(tx -> tx.update(older.build()));
+
+        backups.backUp("data", OF_SWARM);
+
+        assertThat(awaitResult().getProblem().getCode()).isEqualTo("OLDER_NODE");
+        assertThat(nodes.steps).isEmpty();
     }
 
     private void setDataNodeState(NodeStatus.State state) {

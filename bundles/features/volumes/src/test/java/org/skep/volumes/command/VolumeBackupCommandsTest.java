@@ -97,6 +97,8 @@ class VolumeBackupCommandsTest {
 
     @ParameterizedTest
     @CsvSource({
+        "data --exclude, --verify and --exclude require --save or --schedule",
+        "data --save, --save requires a setting",
         "data --mode frozen, invalid --mode frozen",
         "data --cancel --mode stop, --cancel cannot be combined with other flags",
         "data --no-schedule --schedule @daily, --no-schedule cannot be combined with other flags",
@@ -167,5 +169,18 @@ class VolumeBackupCommandsTest {
 
         assertThat(run(new VolumeForget(control), "data -f --series none")).isEqualTo("01234567");
         assertThat(backups.runs.get(0).getForget().getSnapshotIdsList()).containsExactly(FakeVolumeBackups.SNAPSHOT_ID);
+    }
+
+    @Test
+    void savesSettingsWithoutABackup() {
+        run(new VolumeBackup(control), "data --save --verify check --exclude");
+        assertThat(control.volumes.get(0).getSpec().getBackup().getExclude()).isTrue();
+
+        run(new VolumeBackup(control), "data --save --exclude=false");
+
+        VolumeBackupPolicy stored = control.volumes.get(0).getSpec().getBackup();
+        assertThat(stored.getExclude()).isFalse();
+        assertThat(stored.getVerifyList()).containsExactly("sh", "-c", "check");
+        assertThat(backups.runs).isEmpty();
     }
 }

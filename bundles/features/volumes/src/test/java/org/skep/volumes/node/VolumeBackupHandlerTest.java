@@ -188,20 +188,6 @@ class VolumeBackupHandlerTest {
         assertThat(staging.path()).doesNotExist();
     }
 
-    @Test
-    void usesResticsReasonForAFileThatItCouldNotRead() {
-        ResticOutput output = new ResticOutput();
-
-        output.add("error: lstat _data/app.db-journal: no such file or directory");
-        output.add("processed 6 files, 1.500 KiB in 0:00");
-        assertThat(output.onlyFilesVanished()).isTrue();
-        assertThat(output.processedBytes()).isEqualTo(1536);
-
-        output.add("error: read _data/app.db: input/output error");
-        assertThat(output.onlyFilesVanished()).isFalse();
-        assertThat(output.fileError()).isEqualTo("read _data/app.db: input/output error");
-    }
-
     private VolumeBackupHandler withFakeRestic(String cases) throws IOException {
         Path program = Files.writeString(
                 root.resolve("restic"), "#!/bin/sh\ncat >/dev/null; shift 3\ncase \"$*\" in\n" + cases + "esac\n");

@@ -11,6 +11,7 @@ import org.skep.compose.schema.SchemaKey;
 import org.skep.compose.schema.StringListParser;
 import org.skep.compose.schema.ValuePath;
 import org.skep.compose.tree.YamlNode;
+import org.skep.protocol.DeletionRules;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.SnapshotRetention;
@@ -33,7 +34,7 @@ final class VolumeExtensionKeys {
                     "target",
                     ScalarParser.STRING,
                     (policy, name) -> policy.setTarget(name),
-                    "Name of the backup target. Required."),
+                    "Name of the backup target. Required for `schedule` and `keep`."),
             SchemaKey.of(
                     "schedule",
                     ScalarParser.STRING,
@@ -52,8 +53,18 @@ final class VolumeExtensionKeys {
             new SchemaKey<VolumeBackupPolicy.Builder>(
                     "before",
                     CommandParser.INSTANCE,
-                    VolumeExtensionKeys::setBefore,
+                    (policy, command, where) -> policy.addAllBefore(readCommand(command, where)),
                     "Command to run in the volume's task before a backup. A string runs with `sh -c`."),
+            new SchemaKey<VolumeBackupPolicy.Builder>(
+                    "verify",
+                    CommandParser.INSTANCE,
+                    (policy, command, where) -> policy.addAllVerify(readCommand(command, where)),
+                    "Command that must succeed on a restored copy in a restore test. A string runs with `sh -c`."),
+            SchemaKey.of(
+                    "exclude",
+                    ScalarParser.BOOLEAN,
+                    (policy, exclude) -> policy.setExclude(exclude),
+                    "Leave the volume out of backups of the whole swarm."),
             SchemaKey.of(
                     "timeout",
                     ScalarParser.DURATION,
@@ -79,19 +90,20 @@ final class VolumeExtensionKeys {
     private static void setBackup(
             VolumeSpec.Builder volume, Consumer<VolumeBackupPolicy.Builder> applier, ValuePath where) {
         applier.accept(volume.getBackupBuilder());
-        if (volume.getBackup().getTarget().isEmpty()) {
-            where.error("there is no target: set 'target' to the name of a backup target");
+        VolumeBackupPolicy policy = volume.getBackup();
+        if (policy.getTarget().isEmpty() && (!policy.getSchedule().isEmpty() || !DeletionRules.keepsAll(policy))) {
+            where.error("there is no target for 'schedule' or 'keep': set 'target' to the name of a backup target");
         }
     }
 
-    private static void setBefore(VolumeBackupPolicy.Builder policy, YamlNode command, ValuePath where) {
+    private static List<String> readCommand(YamlNode command, ValuePath where) {
         if (command instanceof YamlNode.Sequence) {
-            StringListParser.INSTANCE.read(command, where).ifPresent(policy::addAllBefore);
-        } else {
-            ScalarParser.STRING
-                    .read(command, where)
-                    .filter(text -> !text.isBlank())
-                    .ifPresent(text -> policy.addAllBefore(List.of("sh", "-c", text)));
+            return StringListParser.INSTANCE.read(command, where).orElse(List.of());
         }
+        return ScalarParser.STRING
+                .read(command, where)
+                .filter(text -> !text.isBlank())
+                .map(text -> List.of("sh", "-c", text))
+                .orElse(List.of());
     }
 }

@@ -3,7 +3,6 @@ package org.skep.docker.json;
 import java.util.List;
 import java.util.Map;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.VolumeBackupPolicy;
@@ -47,6 +46,8 @@ public final class VolumeBackupTree {
                 .some("Timezone", policy.getTimezone())
                 .put("Mode", Tree.word(policy.getMode()))
                 .some("Before", List.copyOf(policy.getBeforeList()))
+                .some("Verify", List.copyOf(policy.getVerifyList()))
+                .put("Exclude", policy.getExclude())
                 .has(policy.hasTimeout(), "Timeout", policy.getTimeout(), Tree::nanos)
                 .put(
                         "Keep",
@@ -63,15 +64,10 @@ public final class VolumeBackupTree {
 
     private static Map<String, Object> run(VolumeBackupRun run) {
         return new Tree()
-                .put("Operation", run.hasForget() ? "forget" : VolumeBackupSummary.noun(run))
-                .put(
-                        "Target",
-                        run.hasRestore()
-                                ? run.getRestore().getTarget()
-                                : run.hasForget()
-                                        ? run.getForget().getRepository().getTarget()
-                                        : run.getBackup().getTarget())
+                .put("Operation", Tree.word(run.getOperationCase()))
+                .put("Target", target(run))
                 .put("Scheduled", run.getScheduled())
+                .some("SwarmBackup", run.getBackup().getSwarmBackupId())
                 .put("State", Tree.word(run.getState()))
                 .some("Step", run.getStep())
                 .put("QueuedAt", Tree.time(run.getQueuedAt()))
@@ -82,5 +78,14 @@ public final class VolumeBackupTree {
                 .some("Error", run.getProblem().getMessage())
                 .some("Warnings", List.copyOf(run.getWarningsList()))
                 .build();
+    }
+
+    private static String target(VolumeBackupRun run) {
+        return switch (run.getOperationCase()) {
+            case RESTORE -> run.getRestore().getTarget();
+            case VERIFY -> run.getVerify().getTarget();
+            case FORGET -> run.getForget().getRepository().getTarget();
+            case BACKUP, OPERATION_NOT_SET -> run.getBackup().getTarget();
+        };
     }
 }

@@ -134,7 +134,7 @@ public final class StackDeployment {
                         && spec.getBackup().equals(declared.getBackup());
         if (declared.hasBackup() && !inEffect) {
             StackErrors.withObjectName(name, () -> {
-                BackupPolicyValidator.check(tx, volume, declared.getBackup());
+                BackupPolicyValidator.checkStored(tx, volume, declared.getBackup());
                 return spec.setBackup(
                         rollback
                                 ? DeletionRules.keepingRetention(spec.getBackup(), declared.getBackup())

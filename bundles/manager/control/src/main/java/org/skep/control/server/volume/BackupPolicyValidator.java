@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.control.schedule.CronSchedule;
+import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
@@ -18,15 +19,27 @@ public final class BackupPolicyValidator {
 
     private BackupPolicyValidator() {}
 
+    /** Checks the settings that a volume stores. Backups of the swarm also use settings without a target. */
+    public static void checkStored(View view, Volume volume, VolumeBackupPolicy policy) {
+        if (!policy.getSwarmBackupId().isEmpty()) {
+            throw invalid("the backup settings of a volume cannot name a backup of the swarm", "");
+        }
+        check(view, volume, policy);
+    }
+
     /** Checks the settings, that their target exists, and that the volume can be backed up. */
     public static void check(View view, Volume volume, VolumeBackupPolicy policy) {
         requireTracked(volume);
-        if (policy.getTarget().isEmpty()) {
+        if (!policy.getTarget().isEmpty()) {
+            new BackupTargets(view).secret(policy.getTarget());
+        } else if (!policy.getSchedule().isEmpty() || !DeletionRules.keepsAll(policy)) {
             throw noTarget(volume);
         }
-        new BackupTargets(view).secret(policy.getTarget());
+        if (policy.getVerifyCount() > 0 && policy.getVerify(0).isBlank()) {
+            throw invalid("the verify command starts with an empty argument", "name a program");
+        }
         if (policy.getSerializedSize() > MAX_POLICY_BYTES) {
-            throw invalid("the backup settings exceed " + MAX_POLICY_BYTES + " bytes", "shorten the before command");
+            throw invalid("the backup settings exceed " + MAX_POLICY_BYTES + " bytes", "shorten the commands");
         }
         if (!policy.getSchedule().isEmpty()) {
             CronSchedule.parse(policy.getSchedule(), policy.getTimezone());
