@@ -50,6 +50,9 @@ class VolumeAuthorizationTest extends AuthorizationTestBase {
                                                 .setNode("b")
                                                 .build())),
                                 List::of)),
+                row("test a restore", Role.ADMIN, control -> control.leader()
+                        .call(leader ->
+                                leader.verifyVolumeBackup(request("data", SnapshotSelection.getDefaultInstance())))),
                 row("delete snapshots", Role.ADMIN, control -> control.leader()
                         .call(leader -> leader.forgetVolumeSnapshots(ForgetSnapshotsRequest.newBuilder()
                                 .setReference("data")

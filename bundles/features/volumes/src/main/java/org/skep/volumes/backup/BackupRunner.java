@@ -43,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs one backup, restore or deletion of snapshots under a {@link VolumeLease}, and records the result. Every
- * outcome releases the lease, so that stopped tasks start again.
+ * Performs one backup, restore, restore test or deletion of snapshots under a {@link VolumeLease}, and records the
+ * result. Every outcome releases the lease, so that stopped tasks start again.
  */
 final class BackupRunner implements Runnable {
     static final String REPEAT_RESTORE = "the data may already have been replaced; repeat the restore";
@@ -105,6 +105,8 @@ final class BackupRunner implements Runnable {
             checkNotEnded();
             if (run.hasRestore()) {
                 restore(run.getRestore());
+            } else if (run.hasVerify()) {
+                verify(run.getVerify());
             } else if (run.hasForget()) {
                 forget(run.getForget());
             } else {
@@ -179,14 +181,35 @@ final class BackupRunner implements Runnable {
         });
     }
 
+    private void verify(SnapshotSelection selection) throws InterruptedException {
+        Node node = new BackupNodes(store.view()).withId(selection.getNode());
+        VolumeBackupStep.Builder step = step(selection.getTarget(), selection.getSourceVolume());
+        VolumeSnapshot snapshot = selectSnapshot(node, step, selection);
+        showStep("testing a restored copy");
+        ReachRequest request = new VerificationPlanner(store.view(), volume(), node)
+                .request(step.setSnapshot(snapshot.getId()).build());
+        try (NodeCall call = NodeCall.start(broker, node, request)) {
+            VolumeBackupStepResult result = BackupNodes.stepResult(node, await(call, this::checkNotEnded));
+            if (result.getSnapshotId().isEmpty()) {
+                throw SkepException.state(
+                        "BACKUP_INTERRUPTED", "node " + Names.of(node) + " interrupted the restore test", "try again");
+            }
+            lease.update(volume -> withSnapshot(volume, result));
+        }
+    }
+
+    private VolumeSnapshot selectSnapshot(Node node, VolumeBackupStep.Builder step, SnapshotSelection selection)
+            throws InterruptedException {
+        VolumeBackupStepResult listed = call(node, step.setAction(VolumeBackupStep.Action.LIST), this::checkNotEnded);
+        return DeletionRules.selectSnapshot(volume(), listed.getSnapshotsList(), selection.getSnapshot());
+    }
+
     private void restore(SnapshotSelection selection) throws InterruptedException {
         Node node = new BackupNodes(store.view()).withId(selection.getNode());
         VolumeBackupStep.Builder step = step(selection.getTarget(), selection.getSourceVolume());
         showStep("opening the repository");
         requireReplaceable(node, selection);
-        List<VolumeSnapshot> snapshots = call(node, step.setAction(VolumeBackupStep.Action.LIST), this::checkNotEnded)
-                .getSnapshotsList();
-        VolumeSnapshot snapshot = DeletionRules.selectSnapshot(volume(), snapshots, selection.getSnapshot());
+        VolumeSnapshot snapshot = selectSnapshot(node, step, selection);
         step.setSnapshot(snapshot.getId()).setSeries(snapshot.getSeries());
         lease.update(volume -> VolumeLocations.withRestoreFiles(volume, node.getId(), true));
         showStep("downloading the snapshot");

@@ -24,6 +24,7 @@ import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ErrorValues;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.DeletionRules;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
@@ -81,6 +82,8 @@ public final class VolumeBackupOperations implements ControlMethods {
                 call -> restore(call.getReference(), call.getSelection(), call.getPending()));
         api.addUnary(
                 ControlGrpc.getForgetVolumeSnapshotsMethod(), call -> forget(call.getReference(), call.getDeletion()));
+        api.addUnary(
+                ControlGrpc.getVerifyVolumeBackupMethod(), call -> verify(call.getReference(), call.getSelection()));
         api.addAction(ControlGrpc.getCancelVolumeBackupMethod(), call -> cancel(call.getReference()));
         api.addList(
                 ControlGrpc.getListVolumeSnapshotsMethod(),
@@ -153,6 +156,28 @@ public final class VolumeBackupOperations implements ControlMethods {
                     tx,
                     volume,
                     VolumeBackupRun.newBuilder().setForget(requested.toBuilder().setRepository(repository)));
+        });
+    }
+
+    VolumeBackupRun verify(String reference, SnapshotSelection requested) {
+        return store.update(tx -> {
+            Volume volume = ReferenceResolver.volume(tx, reference);
+            BackupPolicyValidator.requireTracked(volume);
+            // An older leader would take the run for a backup.
+            if (tx.cluster().orElseThrow().getFeatureLevel() < FeatureLevel.SWARM_BACKUPS) {
+                throw SkepException.state(
+                        "OLDER_NODE",
+                        "cannot test the restore of volume " + Names.of(volume)
+                                + ": a manager runs a version of Skep without restore tests",
+                        "upgrade all managers first");
+            }
+            SnapshotSelection.Builder selection = withDefaults(tx, volume, requested);
+            Node node = readingNode(tx, volume, requested.getNode());
+            if (requested.getNode().isEmpty() && !BackupNodes.supportsSwarmBackups(node)) {
+                node = new BackupNodes(tx).withId(store.nodeId());
+            }
+            BackupNodes.requireSwarmBackups(node);
+            return queue(tx, volume, VolumeBackupRun.newBuilder().setVerify(selection.setNode(node.getId())));
         });
     }
 

@@ -60,7 +60,7 @@ public final class VolumeBackup implements ShellCommand {
     @Option(names = "--no-schedule", description = "Remove the schedule and the stored settings")
     private boolean noSchedule;
 
-    @Option(names = "--cancel", description = "Cancel the backup or restore that is in progress")
+    @Option(names = "--cancel", description = "Cancel the backup, restore or restore test that is in progress")
     private boolean cancel;
 
     private final Control control;

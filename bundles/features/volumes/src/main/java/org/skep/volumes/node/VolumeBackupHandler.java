@@ -160,7 +160,7 @@ final class VolumeBackupHandler {
                 "");
     }
 
-    private static VolumeBackupStepResult problem(String code, String message, String hint) {
+    static VolumeBackupStepResult problem(String code, String message, String hint) {
         return VolumeBackupStepResult.newBuilder()
                 .setProblem(BackupProblem.newBuilder()
                         .setCode(code)

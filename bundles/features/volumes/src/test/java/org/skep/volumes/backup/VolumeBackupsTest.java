@@ -18,9 +18,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.osgi.service.component.ComponentConstants;
 import org.skep.api.SkepException;
+import org.skep.control.Stacks;
 import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.protocol.Annotations;
+import org.skep.protocol.Cluster;
+import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
 import org.skep.protocol.Mount;
@@ -28,6 +31,8 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
@@ -38,6 +43,7 @@ import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
+import org.skep.protocol.reach.VolumeVerification;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.NodeRequestBroker;
@@ -81,6 +87,7 @@ class VolumeBackupsTest {
     private final class ScriptedNodes implements NodeRequestBroker {
         final List<String> steps = new CopyOnWriteArrayList<>();
         final CompletableFuture<Void> hanging = new CompletableFuture<>();
+        volatile VolumeVerification verification;
         volatile VolumeData found = VolumeData.getDefaultInstance();
         volatile Action failingStep = Action.UNRECOGNIZED;
         volatile Action hangingStep = Action.UNRECOGNIZED;
@@ -103,6 +110,14 @@ class VolumeBackupsTest {
                         .build());
                 return new Inbox<>();
             }
+            if (request.hasVolumeVerification()) {
+                verification = request.getVolumeVerification();
+                steps.add("VERIFY" + (volume().getLock().getStopsTasks() ? " stopped" : ""));
+                responses.take(FromNode.newBuilder()
+                        .setVolumeBackup(VolumeBackupStepResult.newBuilder().setSnapshotId("abc"))
+                        .build());
+                return new Inbox<>();
+            }
             Action action = request.getVolumeBackup().getAction();
             steps.add(action + (volume().getLock().getStopsTasks() ? " stopped" : ""));
             VolumeBackupStepResult.Builder result = VolumeBackupStepResult.newBuilder()
@@ -122,6 +137,10 @@ class VolumeBackupsTest {
 
     @BeforeEach
     void createSwarm() {
+        manager.store.write(tx -> tx.create(Cluster.newBuilder()
+                .setId("c1")
+                .setFeatureLevel(FeatureLevel.KNOWN)
+                .build()));
         Node alpha = givenNode("n1", "alpha");
         givenNode("n2", "beta");
         givenSecret("key", "hunter2\n");
@@ -502,6 +521,42 @@ class VolumeBackupsTest {
 
         assertThat(awaitResult().getProblem().getCode()).isEqualTo("OLDER_NODE");
         assertThat(nodes.steps).isEmpty();
+    }
+
+    @Test
+    void restoreTestUsesTheServiceThatMountsTheVolume() throws InterruptedException {
+        setPolicy(STOP.toBuilder().addVerify("count").build());
+        backups.verify("data", selection("").build());
+        assertThat(awaitResult().getProblem().getMessage()).endsWith("no service mounts the volume");
+
+        ServiceSpec.Builder spec = ManagerFixture.spec("db").toBuilder();
+        Mount mount = Mount.newBuilder()
+                .setType(Mount.Type.VOLUME)
+                .setSource("data")
+                .setTarget("/db")
+                .build();
+        spec.getTaskBuilder()
+                .getContainerBuilder()
+                .addCommand("serve")
+                .addEnv("NAME={{.Service.Name}}")
+                .addMounts(mount)
+                .addMounts(mount.toBuilder().setSource("other").setTarget("/other"));
+        manager.store.write(
+                tx -> tx.create(Service.newBuilder().setId("s1").setSpec(spec).build()));
+        backups.verify("data", selection("").build());
+
+        assertThat(awaitResult().getState()).isEqualTo(State.SUCCEEDED);
+        assertThat(nodes.steps).containsExactly("LIST", "LIST", "VERIFY");
+        ContainerSpec sent = nodes.verification.getCommand().getContainer();
+        assertThat(sent.getCommandList()).containsExactly("count");
+        assertThat(sent.getEnvList()).containsExactly("NAME=db");
+        assertThat(sent.getMountsList()).containsExactly(mount);
+
+        Volume.Builder ofStack = volume().toBuilder();
+        ofStack.getSpecBuilder().getAnnotationsBuilder().putLabels(Stacks.LABEL, "shop");
+        manager.store.write(tx -> tx.update(ofStack.build()));
+        backups.verify("data", selection("").build());
+        assertThat(awaitResult().getProblem().getMessage()).endsWith("no service of stack shop mounts the volume");
     }
 
     private void setDataNodeState(NodeStatus.State state) {

@@ -135,7 +135,7 @@ public record VolumeUse(View view) {
     }
 
     /** Returns a sample task for each slot and node that the volume's name may have been expanded for. */
-    private static Stream<Task> possibleTasks(Service service, Volume volume) {
+    public static Stream<Task> possibleTasks(Service service, Volume volume) {
         long replicas = service.getSpec().getReplicated().getReplicas();
         List<String> nodeIds = Stream.concat(
                         Stream.of(""), volume.getLocationsList().stream().map(VolumeLocation::getNodeId))

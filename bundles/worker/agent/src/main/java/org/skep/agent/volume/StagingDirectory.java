@@ -113,7 +113,8 @@ public record StagingDirectory(Path volume, Path path) {
         delete();
     }
 
-    private Path restored() throws IOException {
+    /** Returns the volume's directory within a download. */
+    public Path restored() throws IOException {
         List<Path> entries = entries();
         if (entries.size() != 1 || !Files.isDirectory(entries.get(0), LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException("the snapshot does not consist of one directory");

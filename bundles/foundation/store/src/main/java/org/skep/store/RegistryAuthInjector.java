@@ -1,21 +1,20 @@
-package org.skep.dispatcher.assignment;
+package org.skep.store;
 
 import java.util.Optional;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.RegistryLogins;
 import org.skep.protocol.Secret;
 import org.skep.protocol.Task;
-import org.skep.store.View;
 
 /**
  * Adds registry credentials to a task when it is sent to a node. Stored services and tasks contain no credentials, so
  * each pull uses the latest login.
  */
-final class RegistryAuthInjector {
+public final class RegistryAuthInjector {
 
     private RegistryAuthInjector() {}
 
-    static Task inject(Task task, View view) {
+    public static Task inject(Task task, View view) {
         ContainerSpec container = task.getSpec().getContainer();
         String registry = container.getPullOptions().getRegistry();
         // The image may have changed. Never send one registry's credentials to another.

@@ -1,0 +1,64 @@
+package org.skep.volumes.node;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongSupplier;
+import org.skep.api.SkepException;
+
+/** The space that a restore test leaves free on the file system of a directory. */
+record DiskReserve(Path directory, long bytes, LongSupplier freeBytes) {
+
+    private static final long MAX_BYTES = 5L << 30;
+    private static final long POLL_MILLIS = 100;
+
+    /** Reserves a tenth of the file system, and at most 5 GiB. */
+    static DiskReserve of(Path directory) {
+        File file = directory.toFile();
+        return new DiskReserve(directory, Math.min(MAX_BYTES, file.getTotalSpace() / 10), file::getUsableSpace);
+    }
+
+    void requireRoomFor(long size) {
+        long free = freeBytes.getAsLong();
+        if (free - size < bytes) {
+            throw SkepException.state(
+                    "NO_SPACE",
+                    "the restore test " + (size > 0 ? "needs " + (size >> 20) + " MiB and " : "") + "must leave "
+                            + (bytes >> 20) + " MiB free, but only " + (free >> 20) + " MiB are free in " + directory,
+                    "free some space on that node");
+        }
+    }
+
+    /** Runs the work, and interrupts the work if a reserve is no longer free. Always waits until the work has ended. */
+    static void guard(List<DiskReserve> reserves, Callable<?> work) throws IOException, InterruptedException {
+        FutureTask<?> result = new FutureTask<>(work);
+        Semaphore ended = new Semaphore(0);
+        Thread thread = new Thread(
+                () -> {
+                    result.run();
+                    ended.release();
+                },
+                "skep-restore-test-work");
+        thread.start();
+        try {
+            while (!result.isDone()) {
+                reserves.forEach(reserve -> reserve.requireRoomFor(0));
+                thread.join(POLL_MILLIS);
+            }
+            result.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof IOException cause) {
+                throw cause;
+            }
+            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+        } finally {
+            thread.interrupt();
+            ended.acquireUninterruptibly();
+        }
+    }
+}
