@@ -11,6 +11,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.ReleaseInfo;
 import org.skep.api.swarm.ResourceType;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.SwarmView;
 import org.skep.git.SyncState.Attempt;
@@ -132,5 +133,17 @@ record GitStack(String name, Source source, SwarmView view) {
                     case DEPLOYED -> has(SyncState.DRIFT) ? "drifted" : "synced";
                 })
                 .orElse("pending");
+    }
+
+    /** The controller starts no deploy during a restore or a rehearsal, so a command would wait forever. */
+    static void requireNotPaused(SwarmView view, String name) {
+        if (view.restoreMode() != RestoreMode.NONE) {
+            boolean rehearsal = view.restoreMode() == RestoreMode.REHEARSAL;
+            throw SkepException.state(
+                    "RESTORE_MODE",
+                    "cannot deploy stack " + name + " from Git: the swarm is "
+                            + (rehearsal ? "a rehearsal of a restore" : "being restored"),
+                    rehearsal ? "deploy from a local Compose file" : "try again when the restore is complete");
+        }
     }
 }

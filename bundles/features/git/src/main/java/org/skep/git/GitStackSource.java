@@ -52,6 +52,7 @@ public final class GitStackSource implements StackSource {
     @Override
     public Outcome deploy(Request request, Session session) throws InterruptedException {
         String name = request.stack();
+        GitStack.requireNotPaused(swarm.view(), name);
         Source source = GitFlags.parse(request, deployer.userOf(session));
         // A wrong URL or key must not replace a source that works.
         repositories.connect(source.authorize(name, deployer, swarm.view())).close();

@@ -12,6 +12,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmView;
 import org.skep.git.SyncState.Request;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,7 +48,9 @@ public final class StackSync implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        GitStack before = GitStack.require(swarm.view(), name);
+        SwarmView view = swarm.view();
+        GitStack before = GitStack.require(view, name);
+        GitStack.requireNotPaused(view, name);
         swarm.update(tx ->
                 tx.put(SyncState.DEPLOY_REQUEST, GitStack.require(tx, name).name(), Request.create()));
         return detach

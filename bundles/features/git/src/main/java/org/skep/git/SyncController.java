@@ -16,6 +16,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.stack.StackDeployer;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.Operations;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.Topic;
 import org.skep.git.SyncState.Request;
@@ -94,6 +95,9 @@ public final class SyncController implements Controller {
         if (running) {
             supervise(swarm, stack);
             return Optional.of(LOG_INTERVAL);
+        }
+        if (swarm.localView().restoreMode() != RestoreMode.NONE) {
+            return Optional.empty();
         }
         releases.recordDrift(swarm, stack);
         Optional<Duration> delay = timeUntilDue(stack, swarm.now());

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.alert.Condition;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.TaskInfo;
 import org.skep.api.webhook.WebhookHandler;
 import org.skep.testkit.TestSwarm;
@@ -298,5 +299,21 @@ class SyncControllerTest {
 
         assertThat(git.state()).isEqualTo("failed c1 c2");
         assertThat(git.stack().error()).endsWith("another deploy replaced the release");
+    }
+
+    @Test
+    void restorePausesPollsAndRefusesDeploys() {
+        swarm.setRestoreMode(RestoreMode.RESTORING);
+        git.checks = 0;
+        git.pushAndPoll("c2", "v2");
+        assertThatThrownBy(this::sync).hasMessageContaining("is being restored");
+        swarm.setRestoreMode(RestoreMode.REHEARSAL);
+        pollOften();
+        assertThatThrownBy(() -> git.add(Map.of())).hasMessageContaining("is a rehearsal");
+        assertThat(git.checks).isZero();
+        assertThat(git.conditions()).isEmpty();
+
+        swarm.setRestoreMode(RestoreMode.NONE);
+        assertThat(git.deploys).containsExactly("c1", "c2");
     }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.schedule.Schedule;
 import org.skep.api.schedule.Schedules;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.RunInfo;
 import org.skep.api.swarm.SwarmTransaction;
 
@@ -56,7 +57,8 @@ record JobTransaction(SwarmTransaction tx, Job job, Schedules schedules, Instant
         if (options.suspended()) {
             return state.withSchedule(job, Optional.empty(), "", now);
         }
-        Instant due = state.isFromFuture(now)
+        // The due times during a restore or a rehearsal start no run, and do not count as skipped.
+        Instant due = state.isFromFuture(now) || tx.restoreMode() != RestoreMode.NONE
                 ? schedule.next(now)
                 : job.nextDue().orElseGet(() -> schedule.next(scheduleStart()));
         if (due.isAfter(now)) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.RunInfo;
 import org.skep.api.swarm.RunInfo.State;
 import org.skep.api.swarm.TaskInfo;
@@ -301,5 +302,20 @@ class ScheduleControllerTest {
         swarm.removeService(JobsFixture.NAME);
         jobs.passMinute(2);
         assertThat(swarm.view().resources(ScheduleState.TYPE)).isEmpty();
+    }
+
+    @Test
+    void restorePausesTheScheduleWithoutSkippedRuns() {
+        swarm.deploy(scheduled(EVERY_MINUTE));
+        swarm.setRestoreMode(RestoreMode.RESTORING);
+        jobs.passMinute(3);
+        swarm.setRestoreMode(RestoreMode.REHEARSAL);
+        jobs.passMinute(6);
+        assertThat(jobs.runs()).isEmpty();
+
+        swarm.setRestoreMode(RestoreMode.NONE);
+        jobs.passMinute(7);
+        assertThat(jobs.triggers()).containsExactly("schedule " + minute(7));
+        assertThat(jobs.state().skippedTotal()).isZero();
     }
 }

@@ -11,6 +11,7 @@ import java.util.Set;
 import org.skep.api.schedule.Schedules;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.ReleaseInfo;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.Setting;
 import org.skep.api.swarm.Settings;
@@ -31,6 +32,7 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.extension.PluginResource;
+import org.skep.protocol.volume.SwarmRestoreMode;
 import org.skep.store.Change;
 import org.skep.store.Changes;
 import org.skep.store.Kind;
@@ -283,6 +285,14 @@ public final class TestSwarm implements AutoCloseable {
     /** Sets {@link org.skep.api.swarm.NodeInfo#featureLevel}, as if the node ran another version of Skep. */
     public void setFeatureLevel(String nodeId, int level) {
         nodes.change(nodeId, node -> node.getDescriptionBuilder().setFeatureLevel(level));
+        settle();
+    }
+
+    public void setRestoreMode(RestoreMode mode) {
+        SwarmRestoreMode stored =
+                mode == RestoreMode.NONE ? SwarmRestoreMode.NOT_RESTORING : SwarmRestoreMode.valueOf(mode.name());
+        store.write(tx -> tx.update(
+                tx.cluster().orElseThrow().toBuilder().setRestoreMode(stored).build()));
         settle();
     }
 

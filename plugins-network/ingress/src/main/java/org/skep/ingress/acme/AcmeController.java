@@ -19,6 +19,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.file.IoReasons;
 import org.skep.api.swarm.Controller;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
@@ -108,7 +109,7 @@ public final class AcmeController implements Controller {
                 .toList();
         nextPolls.values().removeIf(time -> time.isBefore(now.minus(MAX_DELAY)));
         probeDeadlines.values().removeIf(time -> time.isBefore(now.minus(MAX_DELAY)));
-        if (hosts.isEmpty()) {
+        if (hosts.isEmpty() || view.restoreMode() == RestoreMode.REHEARSAL) {
             return Optional.empty();
         }
         Optional<AcmeAccount> account = AcmeAccount.of(view);

@@ -14,6 +14,7 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.ingress.certificate.CertificateInfo;
@@ -70,6 +71,12 @@ public final class CertificateRenew implements ShellCommand {
                     "CERTIFICATE_SHARED",
                     "cannot renew the certificate of " + name + ": the host name uses the certificate of a wildcard",
                     "use \"certificate renew '" + Route.wildcardOf(name) + "'\"");
+        }
+        if (site.tls().mode() == Tls.Mode.ACME && tx.restoreMode() == RestoreMode.REHEARSAL) {
+            throw SkepException.state(
+                    "RESTORE_MODE",
+                    "cannot renew the certificate of " + name + ": the swarm is a rehearsal of a restore",
+                    "renew the certificate in the original swarm");
         }
         CertificateStatus status = CertificateInfo.of(site, tx).status();
         if (status.blockedUntil().isAfter(now)) {

@@ -12,6 +12,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.Resource;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
@@ -50,6 +51,9 @@ public final class DnsCleanupController implements Controller {
     @Override
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         SwarmView view = swarm.localView();
+        if (view.restoreMode() == RestoreMode.REHEARSAL) {
+            return Optional.empty();
+        }
         nextAttempts.values().removeIf(time -> !time.isAfter(swarm.now()));
         for (Resource<PendingRecord> stored : view.resources(PendingRecord.TYPE)) {
             if (!isNeeded(stored.value(), view) && !nextAttempts.containsKey(stored.name())) {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.alert.Condition;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.ingress.RouteController;
 import org.skep.ingress.certificate.CertificateController;
 import org.skep.ingress.certificate.CertificateInfo;
@@ -226,5 +227,17 @@ class AcmeControllerTest {
 
         assertThat(info().error()).contains("requires a DNS provider", "dns-provider=NAME");
         assertThat(ca.orders).isEmpty();
+    }
+
+    @Test
+    void rehearsalOrdersNoCertificate() {
+        swarm.setRestoreMode(RestoreMode.REHEARSAL);
+        deployAndWait();
+        assertThatThrownBy(this::renew).hasMessageContaining("is a rehearsal");
+        assertThat(ca.orders).isEmpty();
+
+        swarm.setRestoreMode(RestoreMode.RESTORING);
+        swarm.advance(ORDER_TIME);
+        assertThat(info().certificate()).isPresent();
     }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.network.DnsProvider;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.ingress.certificate.CertificateStatus;
 import org.skep.ingress.certificate.StoredKey;
 import org.skep.ingress.route.IngressSettings;
@@ -165,5 +166,16 @@ class DnsChallengesTest {
         swarm.advance(Duration.ofMinutes(11));
         assertThat(added).isEmpty();
         assertThat(swarm.view().resources(PendingRecord.TYPE)).isEmpty();
+    }
+
+    @Test
+    void rehearsalRemovesNoRecord() throws Exception {
+        assertThat(publish()).isFalse();
+        swarm.setRestoreMode(RestoreMode.REHEARSAL);
+        swarm.start(new DnsCleanupController(challenges));
+        assertThat(added).containsExactly(RECORD);
+
+        swarm.setRestoreMode(RestoreMode.NONE);
+        assertThat(added).isEmpty();
     }
 }

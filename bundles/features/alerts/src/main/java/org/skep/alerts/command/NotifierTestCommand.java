@@ -19,7 +19,9 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmView;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -44,7 +46,14 @@ public final class NotifierTestCommand implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        Notifier notifier = Notifier.named(swarm.view(), name);
+        SwarmView view = swarm.view();
+        Notifier notifier = Notifier.named(view, name);
+        if (view.restoreMode() == RestoreMode.REHEARSAL) {
+            throw SkepException.state(
+                    "RESTORE_MODE",
+                    "cannot send a test message to notifier " + name + ": the swarm is a rehearsal of a restore",
+                    "test the notifier in the original swarm");
+        }
         String summary = "This is a test message from Skep";
         Condition condition = new Condition("test", name, notifier.stack(), Severity.WARNING, summary, Duration.ZERO);
         Notification notification = new Notification("msg_" + UUID.randomUUID(), swarm.now(), false, condition);

@@ -22,6 +22,7 @@ import org.skep.alerts.state.OutboxEntry;
 import org.skep.api.alert.Delivery;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.Resource;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
@@ -87,7 +88,8 @@ public final class DeliveryController implements Controller {
         SwarmView view = swarm.localView();
         Map<String, Notifier> notifiers = new HashMap<>();
         for (Notifier notifier : Notifier.all(view)) {
-            if (notifier.enabled()) {
+            // A rehearsal discards all messages, like the messages of a disabled notifier.
+            if (notifier.enabled() && view.restoreMode() != RestoreMode.REHEARSAL) {
                 notifiers.put(notifier.id(), notifier);
             }
         }

@@ -10,6 +10,7 @@ import org.skep.alerts.AlertSettings;
 import org.skep.alerts.channel.HttpSender;
 import org.skep.api.alert.Delivery;
 import org.skep.api.swarm.Controller;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.Topic;
@@ -45,7 +46,8 @@ public final class HeartbeatController implements Controller {
     @Override
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         String url = swarm.localView().setting(AlertSettings.HEARTBEAT_URL);
-        if (!url.isEmpty()) {
+        // The heartbeat of a rehearsal would hide an outage of the original swarm.
+        if (!url.isEmpty() && swarm.localView().restoreMode() != RestoreMode.REHEARSAL) {
             log(http.get(new SecretValue(url)));
         }
         return Optional.of(INTERVAL);

@@ -33,6 +33,7 @@ import org.skep.api.alert.ConditionSource;
 import org.skep.api.alert.Delivery;
 import org.skep.api.alert.Severity;
 import org.skep.api.swarm.ReleaseInfo;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.RestoreOptOut;
 import org.skep.api.swarm.SecretValue;
 import org.skep.testkit.TestSwarm;
@@ -553,5 +554,22 @@ class AlertControllersTest {
         pass(10);
         assertThat(channel.accepted("team")).containsExactly("firing release-succeeded/shop");
         assertThat(channel.accepted("ops")).isEmpty();
+    }
+
+    @Test
+    void rehearsalSendsNeitherQueuedNorNewMessages() {
+        reject(Duration.ZERO);
+        report(broken("web"));
+        pass(90);
+        int attempts = channel.attempts().size();
+        assertThat(OutboxEntry.queues(swarm.view())).isNotEmpty();
+
+        swarm.setRestoreMode(RestoreMode.REHEARSAL);
+        report(broken("web"), broken("db"));
+        pass(600);
+
+        assertThat(states()).containsExactly("Firing", "Firing");
+        assertThat(channel.attempts()).hasSize(attempts);
+        assertThat(OutboxEntry.queues(swarm.view())).isEmpty();
     }
 }

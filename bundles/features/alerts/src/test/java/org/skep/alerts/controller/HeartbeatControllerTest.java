@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.alerts.AlertSettings;
 import org.skep.alerts.channel.HttpSender;
 import org.skep.alerts.testing.Receiver;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.testkit.TestSwarm;
 
 class HeartbeatControllerTest {
@@ -30,6 +31,22 @@ class HeartbeatControllerTest {
             swarm.advance(Duration.ofMinutes(5));
             assertThat(receiver.requests()).hasSize(3);
             assertThat(swarm.failures()).isEmpty();
+        }
+    }
+
+    @Test
+    void rehearsalSendsNoHeartbeat() {
+        try (TestSwarm swarm = new TestSwarm();
+                Receiver receiver = new Receiver()) {
+            swarm.set(AlertSettings.HEARTBEAT_URL, receiver.url().reveal());
+            swarm.setRestoreMode(RestoreMode.REHEARSAL);
+            swarm.start(new HeartbeatController(new HttpSender()));
+            swarm.advance(Duration.ofMinutes(2));
+            assertThat(receiver.requests()).isEmpty();
+
+            swarm.setRestoreMode(RestoreMode.RESTORING);
+            swarm.advance(Duration.ofMinutes(1));
+            assertThat(receiver.requests()).isNotEmpty();
         }
     }
 }

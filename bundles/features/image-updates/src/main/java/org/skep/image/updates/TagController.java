@@ -18,6 +18,7 @@ import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.ImageResolver;
 import org.skep.api.swarm.Operations;
 import org.skep.api.swarm.Resource;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
@@ -63,6 +64,9 @@ public final class TagController implements Controller {
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         boolean running = !operations.running().isEmpty();
         SwarmView view = swarm.view();
+        if (view.restoreMode() != RestoreMode.NONE) {
+            return Optional.empty();
+        }
         List<FollowedTag> followed = FollowedTag.all(view);
         Set<String> names = followed.stream().map(FollowedTag::name).collect(Collectors.toSet());
         for (Resource<TagState> stored : view.resources(TagState.TYPE)) {

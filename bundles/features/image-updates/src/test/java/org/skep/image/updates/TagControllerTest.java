@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.alert.Condition;
+import org.skep.api.swarm.RestoreMode;
 import org.skep.testkit.TestService;
 import org.skep.testkit.TestSwarm;
 
@@ -165,5 +166,16 @@ class TagControllerTest {
                     assertThat(extension.explain(swarm.deploy(service)).get(0)).contains("ignored: ", message);
                 });
         assertThat(queries).isZero();
+    }
+
+    @Test
+    void restorePausesTheChecks() {
+        swarm.setRestoreMode(RestoreMode.RESTORING);
+        swarm.deploy(following("web", FIRST));
+        publish(SECOND);
+        assertThat(queries).isZero();
+
+        swarm.setRestoreMode(RestoreMode.NONE);
+        assertThat(image()).endsWith(SECOND);
     }
 }

@@ -159,7 +159,24 @@ public final class BackupReconciler implements Reconciler {
     }
 
     private Volume advance(Volume volume, Instant now) {
-        return advanceSchedule(failAbandonedRun(volume, now), now);
+        if (!new RestoreModeRules(store.view()).paused()) {
+            return advanceSchedule(failAbandonedRun(volume, now), now);
+        }
+        Volume paused = failAbandonedRun(dropScheduledRun(volume), now);
+        // Due times pass without a run, so that no backup becomes overdue.
+        return isDue(paused.getBackup(), now) ? withNextRun(paused, now) : advanceSchedule(paused, now);
+    }
+
+    /** The restored state may contain a scheduled run that was queued or running at the time of the backup. */
+    private Volume dropScheduledRun(Volume volume) {
+        return BackupRuns.active(volume)
+                .filter(run -> run.getScheduled() && !threads.containsKey(run.getId()))
+                .map(run -> withoutLock(
+                        run,
+                        volume.toBuilder()
+                                .setBackup(volume.getBackup().toBuilder().removeRuns(0))
+                                .build()))
+                .orElse(volume);
     }
 
     /** Also removes the run's lock, so that stopped tasks start without waiting for the lock to expire. */
@@ -182,14 +199,16 @@ public final class BackupReconciler implements Reconciler {
                 || !policy.getTimezone().equals(status.getTimezone())) {
             return withNextRun(volume, now);
         }
-        if (!status.hasNextRunAt()
-                || Times.instant(status.getNextRunAt()).isAfter(now)
-                || BackupRuns.active(volume).isPresent()) {
+        if (!isDue(status, now) || BackupRuns.active(volume).isPresent()) {
             return volume;
         }
         VolumeBackupRun.Builder run =
                 VolumeBackupRun.newBuilder().setBackup(policy).setScheduled(true);
         return withNextRun(BackupRuns.queue(volume, run, now), now);
+    }
+
+    private static boolean isDue(VolumeBackupStatus status, Instant now) {
+        return status.hasNextRunAt() && !Times.instant(status.getNextRunAt()).isAfter(now);
     }
 
     private static Volume withNextRun(Volume volume, Instant now) {

@@ -103,6 +103,8 @@ final class BackupRunner implements Runnable {
     private UnaryOperator<Volume> perform() throws InterruptedException {
         try {
             checkNotEnded();
+            // The restored state may contain a queued run.
+            new RestoreModeRules(store.view()).requireAllowed(run);
             if (run.hasRestore()) {
                 restore(run.getRestore());
             } else if (run.hasVerify()) {
@@ -149,7 +151,9 @@ final class BackupRunner implements Runnable {
         if (DeletionRules.keepsAll(policy)) {
             return;
         }
-        if (node.getDescription().getFeatureLevel() < FeatureLevel.VOLUME_MARKERS) {
+        if (new RestoreModeRules(store.view()).paused()) {
+            warn("old snapshots were not removed: the swarm is being restored");
+        } else if (node.getDescription().getFeatureLevel() < FeatureLevel.VOLUME_MARKERS) {
             // That version would also expire the snapshots of other data.
             warn("old snapshots were not removed: upgrade Skep on node " + Names.of(node));
         } else {

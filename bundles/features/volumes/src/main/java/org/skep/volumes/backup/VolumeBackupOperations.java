@@ -248,6 +248,7 @@ public final class VolumeBackupOperations implements ControlMethods {
     }
 
     private VolumeBackupRun queue(Transaction tx, Volume volume, VolumeBackupRun.Builder run) {
+        new RestoreModeRules(tx).requireAllowed(run.build());
         BackupRuns.active(volume).ifPresent(active -> {
             throw SkepException.state(
                     ErrorCodes.VOLUME_BUSY,

@@ -6,6 +6,7 @@ import static org.skep.control.server.ManagerFixture.assertRefused;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.VolumeLocations;
@@ -49,9 +51,11 @@ import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.CreateBackupTargetRequest;
+import org.skep.protocol.volume.SnapshotDeletion;
 import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.SnapshotSelection;
 import org.skep.protocol.volume.StoredBackupTarget;
+import org.skep.protocol.volume.SwarmRestoreMode;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRequest;
 import org.skep.protocol.volume.VolumeBackupRun;
@@ -557,6 +561,55 @@ class VolumeBackupsTest {
         manager.store.write(tx -> tx.update(ofStack.build()));
         backups.verify("data", selection("").build());
         assertThat(awaitResult().getProblem().getMessage()).endsWith("no service of stack shop mounts the volume");
+    }
+
+    @Test
+    void restorePausesSchedulesAndRetention() throws InterruptedException {
+        VolumeBackupPolicy policy = LIVE.toBuilder()
+                .setSchedule("@hourly")
+                .setKeep(SnapshotRetention.newBuilder().setLast(1))
+                .build();
+        setPolicy(policy);
+        manager.store.write(tx -> tx.update(BackupRuns.queue(
+                volume(tx), VolumeBackupRun.newBuilder().setBackup(policy).setScheduled(true), loops.now())));
+        setRestoreMode(SwarmRestoreMode.RESTORING);
+        loops.advance(Duration.ofHours(3));
+        assertThat(volume().getBackup().getRunsList()).isEmpty();
+        Instant next = Times.instant(volume().getBackup().getNextRunAt());
+        assertThat(next).isAfter(loops.now());
+
+        backups.backUp("data", policy);
+        assertThat(awaitResult().getWarnings(0)).contains("the swarm is being restored");
+        assertThat(nodes.steps).containsExactly("PREPARE", "SAVE");
+
+        setRestoreMode(SwarmRestoreMode.NOT_RESTORING);
+        loops.advance(Duration.between(loops.now(), next));
+        assertThat(awaitResult().getScheduled()).isTrue();
+        assertThat(nodes.steps).endsWith("FORGET");
+    }
+
+    @Test
+    void rehearsalNeverWritesToATarget() throws InterruptedException {
+        backups.backUp("data", LIVE);
+        setRestoreMode(SwarmRestoreMode.REHEARSAL);
+
+        assertThat(awaitResult().getProblem().getCode()).isEqualTo("RESTORE_MODE");
+        assertRefused("RESTORE_MODE", "cannot start a backup", () -> backups.backUp("data", LIVE));
+        assertRefused(
+                "RESTORE_MODE",
+                "cannot start a snapshot deletion",
+                () -> backups.forget(
+                        "data",
+                        SnapshotDeletion.newBuilder()
+                                .setRepository(selection("n1"))
+                                .addSnapshotIds("a".repeat(64))
+                                .build()));
+        assertThat(nodes.steps).isEmpty();
+    }
+
+    private void setRestoreMode(SwarmRestoreMode mode) {
+        manager.store.write(tx -> tx.update(
+                tx.cluster().orElseThrow().toBuilder().setRestoreMode(mode).build()));
     }
 
     private void setDataNodeState(NodeStatus.State state) {

@@ -26,6 +26,8 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.file.TextLines;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
+import org.skep.protocol.volume.SwarmRestoreMode;
+import org.skep.store.Store;
 import org.skep.store.backup.Backup;
 import org.skep.store.backup.BackupFile;
 import org.skep.store.backup.Passphrase;
@@ -43,6 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class ScheduledBackups {
 
     private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class);
+    private static final Duration PAUSE_CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
     /** Delays the first backup, because a new swarm has a manager shortly before it has any state to back up. */
     private static final Duration INITIAL_DELAY = Duration.ofSeconds(10);
@@ -52,10 +55,13 @@ public final class ScheduledBackups {
 
     private final NodeConfig node;
     private final Control control;
+    private final Store store;
     private final Optional<Loop> loop;
 
     @Activate
-    public ScheduledBackups(@Reference NodeConfig node, @Reference Control control, @Reference Loops loops) {
+    public ScheduledBackups(
+            @Reference NodeConfig node, @Reference Control control, @Reference Store store, @Reference Loops loops) {
+        this.store = store;
         this.node = node;
         this.control = control;
         loop = node.backups().map(settings -> loops.open("skep-backup"));
@@ -73,6 +79,12 @@ public final class ScheduledBackups {
 
     /** Takes a backup if one is due, and returns the delay until the next check. */
     private Duration backUpIfDue(Instant now, NodeConfig.Backups settings) {
+        if (store.view()
+                .cluster()
+                .filter(cluster -> cluster.getRestoreMode() != SwarmRestoreMode.NOT_RESTORING)
+                .isPresent()) {
+            return PAUSE_CHECK_INTERVAL;
+        }
         try {
             // Ignore backups with a future timestamp, which were taken while the clock was ahead.
             NavigableMap<Instant, Path> ownBackups =

@@ -22,10 +22,12 @@ import org.skep.control.Backups;
 import org.skep.control.Control;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.store.ObjectChange;
+import org.skep.protocol.volume.SwarmRestoreMode;
 import org.skep.store.backup.Backup;
 import org.skep.store.backup.BackupFile;
 import org.skep.store.backup.Passphrase;
 import org.skep.store.testing.ManualLoops;
+import org.skep.store.testing.TestStore;
 
 /** A manager that keeps its two newest backups, one a day. */
 class ScheduledBackupsTest {
@@ -37,6 +39,7 @@ class ScheduledBackupsTest {
     Path elsewhere;
 
     private final ManualLoops loops = new ManualLoops();
+    private final TestStore store = new TestStore(loops.clock());
     private ScheduledBackups scheduled;
     private String swarmId = "swarm";
 
@@ -65,7 +68,7 @@ class ScheduledBackupsTest {
                 (proxy, method, arguments) -> Backup.of(Instant.EPOCH, "alpha", "0.1.0", List.of(swarm)));
         Control control = (Control) Proxy.newProxyInstance(
                 Control.class.getClassLoader(), new Class<?>[] {Control.class}, (proxy, method, arguments) -> backups);
-        scheduled = new ScheduledBackups(config, control, loops);
+        scheduled = new ScheduledBackups(config, control, store, loops);
         scheduled.start();
         loops.advance(Duration.ofSeconds(10));
     }
@@ -136,6 +139,21 @@ class ScheduledBackupsTest {
         assertThat(files()).isEmpty();
 
         loops.advance(Duration.ofMinutes(10));
+        assertThat(files()).hasSize(1);
+    }
+
+    @Test
+    void pausesDuringARestore() throws IOException {
+        store.write(tx -> tx.create(Cluster.newBuilder()
+                .setId(swarmId)
+                .setRestoreMode(SwarmRestoreMode.RESTORING)
+                .build()));
+        start();
+        assertThat(files()).isEmpty();
+
+        store.write(tx -> tx.update(
+                tx.cluster().orElseThrow().toBuilder().clearRestoreMode().build()));
+        loops.advance(Duration.ofSeconds(10));
         assertThat(files()).hasSize(1);
     }
 }
