@@ -25,6 +25,8 @@ import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
 import org.skep.api.file.TextLines;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.swarm.NodeQuery;
+import org.skep.api.swarm.NodeQueryHandler;
 import org.skep.control.Control;
 import org.skep.protocol.volume.SwarmRestoreMode;
 import org.skep.store.Store;
@@ -40,9 +42,11 @@ import org.slf4j.LoggerFactory;
  * Takes periodic backups while this node is a manager. The timestamps in the file names determine when the next backup
  * is due.
  */
-@Component(service = {})
+@Component(immediate = true)
 @SatisfyingConditionTarget("(osgi.condition.id=skep.manager)")
-public final class ScheduledBackups {
+public final class ScheduledBackups implements NodeQueryHandler<ScheduledBackups.Request, ScheduledBackups.Status> {
+
+    static final NodeQuery<Request, Status> QUERY = new NodeQuery<>("file-backups", Request.class, Status.class);
 
     private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class);
     private static final Duration PAUSE_CHECK_INTERVAL = Duration.ofSeconds(10);
@@ -57,6 +61,12 @@ public final class ScheduledBackups {
     private final Control control;
     private final Store store;
     private final Optional<Loop> loop;
+    private volatile String failure = "";
+
+    public record Request() {}
+
+    /** @param failure why the last attempt failed; otherwise empty */
+    public record Status(String failure) {}
 
     @Activate
     public ScheduledBackups(
@@ -71,6 +81,16 @@ public final class ScheduledBackups {
     public void start() {
         loop.ifPresent(openLoop -> openLoop.after(
                 INITIAL_DELAY, () -> runAndReschedule(openLoop, node.backups().orElseThrow())));
+    }
+
+    @Override
+    public NodeQuery<Request, Status> query() {
+        return QUERY;
+    }
+
+    @Override
+    public Status handle(Request request) {
+        return new Status(failure);
     }
 
     private void runAndReschedule(Loop openLoop, NodeConfig.Backups settings) {
@@ -93,6 +113,7 @@ public final class ScheduledBackups {
                     ? Duration.ZERO
                     : Duration.between(now, ownBackups.lastKey().plus(settings.interval()));
             if (remaining.compareTo(Duration.ZERO) > 0) {
+                failure = "";
                 return remaining;
             }
             Path file = settings.directory()
@@ -108,14 +129,18 @@ public final class ScheduledBackups {
                     .toList()) {
                 DurableFile.delete(old);
             }
+            failure = "";
             return settings.interval();
         } catch (SkepException e) {
+            failure = e.line();
             LOG.warn("Cannot back up the swarm: {}", e.line());
         } catch (IOException e) {
+            failure = "cannot write to " + settings.directory() + ": " + IoReasons.of(e);
             LOG.warn("Cannot back up the swarm to {}: {}", settings.directory(), IoReasons.of(e));
         } catch (RuntimeException e) {
             // Catch all exceptions, so that the next attempt is always scheduled.
             LOG.error("Cannot back up the swarm to {}", settings.directory(), e);
+            failure = "internal error; see the skepd log on that manager";
         }
         return RETRY_DELAY.compareTo(settings.interval()) < 0 ? RETRY_DELAY : settings.interval();
     }

@@ -156,4 +156,16 @@ class ScheduledBackupsTest {
         loops.advance(Duration.ofSeconds(10));
         assertThat(files()).hasSize(1);
     }
+
+    @Test
+    void reportsAFailureUntilABackupSucceeds() throws IOException {
+        Files.delete(directory);
+        start();
+        assertThat(scheduled.handle(new ScheduledBackups.Request()).failure())
+                .startsWith("cannot write to " + directory);
+
+        Files.createDirectory(directory);
+        loops.advance(Duration.ofMinutes(10));
+        assertThat(scheduled.handle(new ScheduledBackups.Request()).failure()).isEmpty();
+    }
 }
