@@ -5,4 +5,4 @@ volumes:
         mode: stop
         verify: >-
           echo 'SELECT count(*) FROM orders' |
-          setpriv --reuid $$(stat -c %u $$PGDATA) postgres --single -c exit_on_error=on shop
+          /usr/bin/setpriv --reuid $$(stat -c %u $$PGDATA) postgres --single -c exit_on_error=on shop

@@ -78,6 +78,12 @@ class DashboardIT {
     }
 
     @Test
+    void backupsPageShowsWhatWouldBeLost() {
+        navigate("/pages/backups");
+        browser.awaitText("state, images and plug-ins", "Everything", "swarm backup --target");
+    }
+
+    @Test
     void servicePageHasChartsWithDeploys() {
         navigate("/services/web");
         browser.awaitText("Resource usage", "Memory", "Revision 1");

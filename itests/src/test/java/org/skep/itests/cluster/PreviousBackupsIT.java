@@ -1,5 +1,7 @@
 package org.skep.itests.cluster;
 
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +23,7 @@ class PreviousBackupsIT {
 
     @Test
     void restoresStateAndVolume() throws IOException {
-        Assumptions.assumeFalse(RELEASE.isEmpty(), "skipped: needs SKEP_PREVIOUS_RELEASE=$(.ci/build-release)");
+        assumeFalse(RELEASE.isEmpty(), "skipped: needs SKEP_PREVIOUS_RELEASE=$(.ci/build-release)");
         VirtualHost old = hosts.get(1);
         VirtualHost current = hosts.get(2);
         old.skepd().useVersion(new Distribution(Path.of(RELEASE))).options("--runtime", "docker");

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.cluster.support.WebhookReceiver;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
@@ -45,19 +46,23 @@ class SwarmBackupsIT {
     private final String restore = "swarm restore -f --repository " + repository + " --passphrase-file " + password;
 
     @Test
-    void protectsAndRestoresASwarm() throws IOException {
-        deploy();
-        String earlier = backUpWithRetention();
-        reportDamage();
-        restoreRemovedStack();
-        rehearse(earlier);
-        resumeAndKeepNewerData();
+    void protectsAndRestoresASwarm() throws IOException, InterruptedException {
+        try (WebhookReceiver alerts = new WebhookReceiver(hosts, 204)) {
+            deploy();
+            String earlier = backUpWithRetention();
+            reportDamage();
+            alerts.await("restore-test-failed");
+            restoreRemovedStack();
+            rehearse(earlier);
+            resumeAndKeepNewerData(alerts);
+        }
     }
 
     private void deploy() throws IOException {
         hosts.all().forEach(host -> host.skepd().options("--runtime", "docker").launch());
         SwarmFixture swarm = SwarmFixture.of(List.of(production), List.of());
         hosts.all().forEach(host -> host.skepd().awaitReady());
+        swarm.skep("notifier create team --type webhook --url " + WebhookReceiver.URL);
         swarm.createSecret("password", "hunter2");
         swarm.skep("backup-target create offsite --password-secret password --repository "
                 + Files.createDirectory(repository));
@@ -102,9 +107,9 @@ class SwarmBackupsIT {
         assertThat(ok(copy, "info")).contains("inactive");
         assertThat(copy.engine().docker("volume", "ls", "-q").expectSuccess()).isEmpty();
         assertThat(run(production, "backup-target verify offsite").expect(1).err())
-                .contains("failed: volume app_data");
+                .contains("failed: volume app_data: node host1: restic");
         assertThat(ok(production, "swarm backup --status")).contains("The restore test of target offsite failed");
-        awaitOutput(production, "alert ls", "restore-test-failed");
+
         invertFirstBytes();
     }
 
@@ -148,7 +153,7 @@ class SwarmBackupsIT {
         copy.powerOff();
     }
 
-    private void resumeAndKeepNewerData() {
+    private void resumeAndKeepNewerData(WebhookReceiver alerts) throws InterruptedException {
         write("newer");
         ok(production, "swarm leave --force");
         ok(replacement, restore + " -d");
@@ -169,7 +174,7 @@ class SwarmBackupsIT {
                 .hasSize(1)
                 .noneMatch(row -> row.get(0).startsWith("host"));
 
-        awaitOutput(replacement, "alert ls --no-trunc", "volume update app_data --use-node host1");
+        alerts.await("volume update app_data --use-node host1");
         awaitOutput(replacement, "volume update app_data --use-node host1", "app_data");
         assertThat(read(replacement)).containsExactly("rows", "newer");
     }

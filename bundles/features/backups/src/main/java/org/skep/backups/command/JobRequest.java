@@ -45,7 +45,7 @@ record JobRequest(Swarm swarm, ManagerStore store, Job job, ScheduleOptions opti
         new BackupTargets(store.localView()).secret(job.target());
         if (mode != RestoreMode.NONE && job.kind() == Job.Kind.BACKUP) {
             throw SkepException.state(
-                    "SWARM_RESTORING",
+                    "RESTORE_MODE",
                     "cannot back up the swarm: "
                             + (mode == RestoreMode.REHEARSAL
                                     ? "a rehearsal does not write to a target"
@@ -150,8 +150,7 @@ record JobRequest(Swarm swarm, ManagerStore store, Job job, ScheduleOptions opti
                     .forEach(data -> progress.show("Not covered: ", data.name() + " (" + data.reason() + ")"));
         }
         if (result.failed()) {
-            throw SkepException.state(
-                    "BACKUP_FAILED", "the " + result.failure(), "\"swarm backup --status\" shows what is saved");
+            throw SkepException.state("BACKUP_FAILED", "the " + result.failure(), "");
         }
         List<String> schedules = options.schedule().isPresent()
                 ? new LossReport(store.localView(), swarm.localView()).jobs()

@@ -36,6 +36,7 @@ import org.skep.images.ImageBackups;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.completion.BackupTargetNames;
 import org.skep.shell.commands.completion.StackNames;
@@ -144,15 +145,30 @@ public final class StackRestore implements ShellCommand {
             check(target, volume, progress);
         }
         features.call(ImageBackups.class, "stack restore", images -> restoreImages(images, target, backup));
-        StackChanges.progressLines(control.backups().restoreStack(stack, objects, false, Requesters.of(session)))
-                .forEach(line -> progress.show("", line));
+        List<StackChange> changes = control.backups().restoreStack(stack, objects, false, Requesters.of(session));
+        StackChanges.progressLines(changes).forEach(line -> progress.show("", line));
         if (detach) {
             return Outcome.done();
         }
         // This manager's copy has the change after this call.
         swarm.view();
         new RestoreWaiter(swarm, store, stack, progress).await(volumes);
+        changes.stream().filter(StackChange::hasAfter).forEach(this::requireInEffect);
         return Outcome.text("Stack " + stack + " is restored to " + backup);
+    }
+
+    private void requireInEffect(StackChange change) {
+        if (store.localView()
+                .services()
+                .get(change.getId())
+                .filter(service ->
+                        service.getSpec().getTask().equals(change.getAfter().getTask()))
+                .isEmpty()) {
+            throw SkepException.state(
+                    "RESTORE_INCOMPLETE",
+                    "service " + change.getName() + " was changed or rolled back during the restore",
+                    "see \"service history " + change.getName() + "\"");
+        }
     }
 
     private List<ServiceSpec> services(BackupContent backup) {

@@ -9,7 +9,6 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.monitor.Cell;
 import org.skep.api.monitor.DashboardSection;
 import org.skep.api.swarm.Swarm;
-import org.skep.api.swarm.SwarmView;
 import org.skep.control.server.ManagerStore;
 
 /** The dashboard's page of the {@link LossReport}. */
@@ -37,11 +36,8 @@ public final class BackupSection implements DashboardSection {
 
     @Override
     public Content content(Page page, String subject) {
-        SwarmView view = swarm.localView();
-        if (view.scope().isLimited()) {
-            return Content.EMPTY;
-        }
-        LossReport report = new LossReport(store.localView(), view);
+
+        LossReport report = new LossReport(store.localView(), swarm.localView());
         List<Row> rows = Stream.concat(
                         report.lines().stream()
                                 .map(line -> List.of(

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.protocol.ContainerSpec;
+import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
@@ -47,8 +48,18 @@ public record DataInventory(View view) {
     }
 
     public static boolean isExternal(Volume volume) {
-        return !VolumeLocations.isTracked(volume)
-                && !volume.getSpec().getDriver().getOptionsOrDefault("type", "").equals("tmpfs");
+        return isExternal(volume.getSpec().getDriver());
+    }
+
+    private static boolean isExternal(Driver driver) {
+        return !VolumeLocations.isTracked(driver)
+                && !driver.getOptionsOrDefault("type", "").equals("tmpfs");
+    }
+
+    /** Returns whether a mount has external storage but no volume object, as with a templated name. */
+    public boolean isUnrecordedExternal(Mount mount) {
+        return isExternal(mount.getVolumeOptions().getDriverConfig())
+                && view.volumes().named(mount.getSource()).isEmpty();
     }
 
     public List<Service> servicesOf(Volume volume) {
@@ -82,6 +93,8 @@ public record DataInventory(View view) {
                     uncovered.add(new Uncovered("bind mount " + mount.getSource(), user));
                 } else if (mount.getType() == Mount.Type.VOLUME && !VolumeUse.isNamed(mount)) {
                     uncovered.add(new Uncovered("anonymous volume " + mount.getTarget(), user));
+                } else if (isUnrecordedExternal(mount)) {
+                    uncovered.add(new Uncovered("external volume " + mount.getSource(), user));
                 }
             }
             if (localImages.contains(container.getImage())

@@ -32,7 +32,11 @@ public record LossReport(View state, SwarmView plugin) {
         DataInventory inventory = new DataInventory(state);
         List<Line> lines = new ArrayList<>();
         String name = "state, images and plug-ins";
-        lines.add(newest.map(saved -> saved(name, saved.time(), describe(saved), hasFailed(saved.target())))
+        lines.add(newest.map(saved -> saved(
+                        name,
+                        saved.time(),
+                        describe(saved) + (hasFailed(saved.target()) ? "; the last backup or restore test FAILED" : ""),
+                        hasFailed(saved.target())))
                 .orElse(new Line(
                         name, Cell.State.BAD, "Everything", "run \"swarm backup --target NAME --schedule @daily\"")));
         for (Volume volume : inventory.included()) {

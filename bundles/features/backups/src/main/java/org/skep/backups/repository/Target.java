@@ -56,16 +56,12 @@ public final class Target {
     }
 
     public ResticRepository volume(String name) {
-        return new ResticRepository("restic", cache(), stored, name);
-    }
-
-    private Path cache() {
-        return stateDir.resolve("restic-cache").toAbsolutePath();
+        return new ResticRepository("restic", ResticRepository.cache(stateDir), stored, name);
     }
 
     /** restic keeps a damaged file in its cache, even after the repository was repaired. */
     public void clearCache() throws IOException {
-        DirectoryTree.delete(cache());
+        DirectoryTree.delete(ResticRepository.cache(stateDir));
     }
 
     public ResticRepository state() {

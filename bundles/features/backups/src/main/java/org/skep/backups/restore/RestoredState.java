@@ -16,6 +16,7 @@ import org.skep.protocol.Cluster;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
@@ -32,6 +33,8 @@ import org.skep.store.backup.Inventory;
 
 /** Converts a backup to the state from which a restore starts. */
 public record RestoredState(BackupContent backup) {
+
+    private static final String ALLOW_EXTERNAL_STORAGE = "node.labels.rehearsal-external-storage==allow";
 
     private record Slot(String serviceId, long number) {
         static Slot of(Task task) {
@@ -64,6 +67,7 @@ public record RestoredState(BackupContent backup) {
                         object.toBuilder()
                                 .setVolume(withoutData(object.getVolume(), rehearsal))
                                 .build();
+                    case SERVICE -> rehearsal ? withoutExternalStorage(object) : object;
                     case SECRET ->
                         Names.of(object.getSecret()).equals(BackupTargets.secretName(target))
                                 ? withAccess(object, target, access)
@@ -94,6 +98,29 @@ public record RestoredState(BackupContent backup) {
                 .build();
     }
 
+    /** A constraint stops the tasks whose external storage has no volume that could wait. */
+    private ObjectChange withoutExternalStorage(ObjectChange object) {
+        ObjectChange.Builder changed = object.toBuilder();
+        Service.Builder service = changed.getServiceBuilder();
+        service.setSpec(constrained(service.getSpec()));
+        if (service.hasPreviousSpec()) {
+            service.setPreviousSpec(constrained(service.getPreviousSpec()));
+        }
+        if (service.hasRetainedSpec()) {
+            service.setRetainedSpec(constrained(service.getRetainedSpec()));
+        }
+        return changed.build();
+    }
+
+    private ServiceSpec constrained(ServiceSpec spec) {
+        ServiceSpec.Builder changed = spec.toBuilder();
+        if (spec.getTask().getContainer().getMountsList().stream()
+                .anyMatch(new DataInventory(backup.objects())::isUnrecordedExternal)) {
+            changed.getTaskBuilder().getPlacementBuilder().addConstraints(ALLOW_EXTERNAL_STORAGE);
+        }
+        return changed.build();
+    }
+
     private static ObjectChange withAccess(ObjectChange secret, String name, StoredBackupTarget access) {
         ObjectChange.Builder changed = secret.toBuilder();
         changed.getSecretBuilder()
@@ -113,8 +140,8 @@ public record RestoredState(BackupContent backup) {
                 .clearRestored()
                 .clearUndecided()
                 .setSearched(true);
-        // The leader computes the next due time again, so that the volume's missed backups do not run.
-        changed.getBackupBuilder().clearRestoreNodeIds().clearSchedule().clearNextRunAt();
+
+        changed.getBackupBuilder().clearRestoreNodeIds();
         pendingRestore(volume, backup.description().target()).ifPresent(changed::setPendingRestore);
         if (rehearsal && DataInventory.isExternal(volume)) {
             changed.getPendingRestoreBuilder()

@@ -49,6 +49,22 @@ class RestoredStateTest {
         swarm.volume("shared", "a").getDriverBuilder().setName("nfs");
         assertThat(waiting(restore(false))).isEmpty();
         assertThat(waiting(restore(true))).containsExactly("shared");
+
+        swarm.service("db", "nfs-{{.Task.Slot}}")
+                .getContainerBuilder()
+                .getMountsBuilder(0)
+                .getVolumeOptionsBuilder()
+                .getDriverConfigBuilder()
+                .setName("nfs");
+        assertThat(restore(true)
+                        .services()
+                        .named("db")
+                        .orElseThrow()
+                        .getSpec()
+                        .getTask()
+                        .getPlacement()
+                        .getConstraintsList())
+                .containsExactly("node.labels.rehearsal-external-storage==allow");
     }
 
     @Test

@@ -159,24 +159,11 @@ public final class BackupReconciler implements Reconciler {
     }
 
     private Volume advance(Volume volume, Instant now) {
-        if (!new RestoreModeRules(store.view()).paused()) {
-            return advanceSchedule(failAbandonedRun(volume, now), now);
-        }
-        Volume paused = failAbandonedRun(dropScheduledRun(volume), now);
-        // Due times pass without a run, so that no backup becomes overdue.
-        return isDue(paused.getBackup(), now) ? withNextRun(paused, now) : advanceSchedule(paused, now);
-    }
-
-    /** The restored state may contain a scheduled run that was queued or running at the time of the backup. */
-    private Volume dropScheduledRun(Volume volume) {
-        return BackupRuns.active(volume)
-                .filter(run -> run.getScheduled() && !threads.containsKey(run.getId()))
-                .map(run -> withoutLock(
-                        run,
-                        volume.toBuilder()
-                                .setBackup(volume.getBackup().toBuilder().removeRuns(0))
-                                .build()))
-                .orElse(volume);
+        Volume current = failAbandonedRun(volume, now);
+        // During a restore, due times pass without a run, so that no backup becomes overdue.
+        return new RestoreModeRules(store.view()).paused() && isDue(current.getBackup(), now)
+                ? withNextRun(current, now)
+                : advanceSchedule(current, now);
     }
 
     /** Also removes the run's lock, so that stopped tasks start without waiting for the lock to expire. */

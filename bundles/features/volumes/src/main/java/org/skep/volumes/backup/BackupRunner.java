@@ -103,7 +103,7 @@ final class BackupRunner implements Runnable {
     private UnaryOperator<Volume> perform() throws InterruptedException {
         try {
             checkNotEnded();
-            // The restored state may contain a queued run.
+
             new RestoreModeRules(store.view()).requireAllowed(run);
             if (run.hasRestore()) {
                 restore(run.getRestore());

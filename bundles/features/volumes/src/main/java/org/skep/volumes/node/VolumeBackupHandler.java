@@ -42,7 +42,7 @@ final class VolumeBackupHandler {
 
     VolumeBackupHandler(String program, Path stateDir) {
         this.program = program;
-        this.cache = stateDir.resolve("restic-cache").toAbsolutePath();
+        this.cache = ResticRepository.cache(stateDir);
         this.journal = new RestoreJournal(stateDir);
     }
 

@@ -21,11 +21,12 @@ import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.WorkerSession;
+import org.skep.volumes.restic.ResticRepository;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the steps of moves, backups and restores on this node. */
-@Component
+@Component(immediate = true)
 public final class VolumeRequests implements NodeRequestProvider {
 
     private static final Logger LOG = LoggerFactory.getLogger(VolumeRequests.class);
@@ -39,6 +40,7 @@ public final class VolumeRequests implements NodeRequestProvider {
 
     @Activate
     public VolumeRequests(@Reference NodeConfig config) {
+        ResticRepository.endAbandonedProcesses(ResticRepository.cache(config.stateDir()));
         backups = new VolumeBackupHandler(config.stateDir());
     }
 

@@ -41,7 +41,7 @@ final class VolumeVerifier {
 
     VolumeVerifier(String program, Path stateDir, RuntimeDriver driver, String nodeId) {
         this.program = program;
-        this.cache = stateDir.resolve("restic-cache").toAbsolutePath();
+        this.cache = ResticRepository.cache(stateDir);
         this.tests = stateDir.resolve("restore-tests").toAbsolutePath();
         this.driver = driver;
         this.nodeId = nodeId;
@@ -92,6 +92,7 @@ final class VolumeVerifier {
         download.reset("the snapshot", size);
         // restic's cache grows in the state directory.
         DiskReserve.guard(List.of(reserve, DiskReserve.of(tests)), () -> {
+            repository.check();
             repository.restore(request.getSnapshot(), download.path());
             Path copy = download.restored();
             if (request.hasCommand()) {
@@ -106,24 +107,14 @@ final class VolumeVerifier {
                 .build();
     }
 
-    /** Removes the processes, containers and data of the tests that are not running. */
+    /** Removes the containers and data of the tests that are not running. */
     void removeLeftovers() {
         String[] names = tests.toFile().list();
         for (String name : names == null ? new String[0] : names) {
             if (!running.contains(name)) {
-                // A download of restic 0.14 prints nothing, and therefore outlives a killed daemon.
-                ProcessHandle.allProcesses()
-                        .filter(process -> isDownload(process, name))
-                        .forEach(ProcessHandle::destroyForcibly);
                 remove(name, false);
             }
         }
-    }
-
-    private static boolean isDownload(ProcessHandle process, String name) {
-        List<String> arguments = process.info().arguments().map(List::of).orElse(List.of());
-        return arguments.contains("restore")
-                && arguments.stream().anyMatch(argument -> argument.contains("/" + name + "/"));
     }
 
     private void remove(String name, boolean repeatLater) {

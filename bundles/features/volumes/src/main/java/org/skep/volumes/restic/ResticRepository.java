@@ -15,8 +15,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
@@ -61,6 +63,27 @@ public final class ResticRepository {
         this.target = target;
         String base = target.getTarget().getRepository();
         this.location = base.endsWith("/") || base.endsWith(":") ? base + volume : base + "/" + volume;
+    }
+
+    /**
+     * Ends the restic processes of a daemon that was killed. A download of restic 0.14 prints nothing, so the download
+     * outlives the daemon, and would write into the directory of the next attempt.
+     */
+    public static void endAbandonedProcesses(Path cache) {
+        if (Files.exists(cache)) {
+            Set<ProcessHandle> own = ProcessHandle.current().descendants().collect(Collectors.toSet());
+            ProcessHandle.allProcesses()
+                    .filter(process -> process.info()
+                                    .arguments()
+                                    .filter(arguments -> List.of(arguments).contains("--cache-dir=" + cache))
+                                    .isPresent()
+                            && !own.contains(process))
+                    .forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    public static Path cache(Path stateDir) {
+        return stateDir.resolve("restic-cache").toAbsolutePath();
     }
 
     /** Returns the snapshots, oldest first; empty if the repository does not exist. */

@@ -570,8 +570,6 @@ class VolumeBackupsTest {
                 .setKeep(SnapshotRetention.newBuilder().setLast(1))
                 .build();
         setPolicy(policy);
-        manager.store.write(tx -> tx.update(BackupRuns.queue(
-                volume(tx), VolumeBackupRun.newBuilder().setBackup(policy).setScheduled(true), loops.now())));
         setRestoreMode(SwarmRestoreMode.RESTORING);
         loops.advance(Duration.ofHours(3));
         assertThat(volume().getBackup().getRunsList()).isEmpty();

@@ -7,7 +7,7 @@ import org.skep.api.volume.VolumeDescription;
 import org.skep.api.volume.VolumeDriver;
 
 /** A driver that rejects the option {@code bad}. Only {@code validate} may be called. */
-final class ValidatingVolumeDriver implements VolumeDriver {
+public final class ValidatingVolumeDriver implements VolumeDriver {
     @Override
     public void validate(Map<String, String> options) {
         if (options.containsKey("bad")) {

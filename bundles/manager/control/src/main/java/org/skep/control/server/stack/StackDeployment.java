@@ -41,6 +41,7 @@ import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.store.Transaction;
 
 /** Creates and updates the objects of a stack within one transaction. */
@@ -135,10 +136,7 @@ public final class StackDeployment {
         if (declared.hasBackup() && !inEffect) {
             StackErrors.withObjectName(name, () -> {
                 BackupPolicyValidator.checkStored(tx, volume, declared.getBackup());
-                return spec.setBackup(
-                        rollback
-                                ? DeletionRules.keepingRetention(spec.getBackup(), declared.getBackup())
-                                : declared.getBackup());
+                return spec.setBackup(backupSettings(spec.getBackup(), declared.getBackup(), rollback));
             });
         }
         if (declared.getRelocate() != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED) {
@@ -156,10 +154,26 @@ public final class StackDeployment {
             updateVolume(
                     volume,
                     spec.toBuilder()
-                            .setBackup(DeletionRules.keepingRetention(
-                                    spec.getBackup(), requested.getSpec().getBackup()))
+                            .setBackup(backupSettings(
+                                    spec.getBackup(), requested.getSpec().getBackup(), /* rollback= */ true))
                             .build());
         }
+    }
+
+    /** Settings without a target are for backups of the swarm, and must not end the volume's own backups. */
+    private static VolumeBackupPolicy backupSettings(
+            VolumeBackupPolicy stored, VolumeBackupPolicy requested, boolean rollback) {
+        if (requested.getTarget().isEmpty()) {
+            return stored.toBuilder()
+                    .clearMode()
+                    .clearBefore()
+                    .clearTimeout()
+                    .clearExclude()
+                    .clearVerify()
+                    .mergeFrom(requested)
+                    .build();
+        }
+        return rollback ? DeletionRules.keepingRetention(stored, requested) : requested;
     }
 
     private void updateVolume(Volume volume, VolumeSpec spec) {

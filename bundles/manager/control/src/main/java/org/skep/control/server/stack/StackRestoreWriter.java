@@ -7,9 +7,11 @@ import org.skep.control.Stacks;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
+import org.skep.protocol.stack.StackChange;
 import org.skep.store.Revisions;
 import org.skep.store.Transaction;
 import org.skep.store.volume.VolumeLease;
@@ -34,6 +36,13 @@ public record StackRestoreWriter(StackMembers saved, Transaction tx, StackDeploy
                         .map(spec -> spec.getAnnotations().getName())
                         .collect(Collectors.toSet()));
         deployment.deployServices(restored, /* rollback= */ true);
+        // In a rolling update, the code that damaged the data would run on the restored data.
+        deployment.changes().stream()
+                .filter(StackChange::getRestarts)
+                .flatMap(change -> tx.tasks().ofService(change.getId()).stream())
+                .toList()
+                .forEach(task -> tx.update(
+                        task.toBuilder().setDesiredState(TaskState.REMOVE).build()));
         saved.view().volumes().all().stream().filter(Volume::hasPendingRestore).forEach(this::awaitData);
         // As after any other rollback, a Git repository must not deploy its newest commit again.
         Revisions.of(saved.view(), Revisions.ofStack(saved.stack())).stream()

@@ -27,6 +27,8 @@ import org.skep.protocol.SecretReference;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.RestoreObjectsRequest;
 import org.skep.protocol.stack.StackChange;
@@ -177,5 +179,26 @@ class BackupOperationsTest {
         return web().toBuilder()
                 .setAnnotations(Annotations.newBuilder().setName(name).putLabels(Stacks.LABEL, "shop"))
                 .build();
+    }
+
+    @Test
+    void stackRestoreEndsTheTasksOfChangedServicesAtOnce() {
+        services.create(inStack("shop_web"), ANN);
+        backup.clearObjects()
+                .addAllObjects(Inventory.of(manager.store.view()).toList())
+                .setStack("shop");
+        Service.Builder changed = services.get("shop_web").toBuilder();
+        changed.getSpecBuilder().getTaskBuilder().getContainerBuilder().addEnv("FAULTY=1");
+        manager.store.write(tx -> {
+            tx.update(changed.build());
+            tx.create(Task.newBuilder()
+                    .setId("t")
+                    .setServiceId(changed.getId())
+                    .setDesiredState(TaskState.RUNNING)
+                    .build());
+        });
+        restore(false);
+        assertThat(manager.store.view().tasks().get("t").orElseThrow().getDesiredState())
+                .isEqualTo(TaskState.REMOVE);
     }
 }

@@ -105,4 +105,22 @@ class StackVolumeSettingsTest {
                 .isEqualTo(
                         SnapshotRetention.newBuilder().setLast(2).setMonthly(12).build());
     }
+
+    @Test
+    void settingsWithoutATargetKeepTheSchedule() {
+        deploy(withBackup("offsite", "@daily"));
+        deploy(PLAIN.toBuilder()
+                .setBackup(VolumeBackupPolicy.newBuilder().addVerify("check"))
+                .build());
+        assertThat(manager.store
+                        .view()
+                        .volumes()
+                        .get("v1")
+                        .orElseThrow()
+                        .getSpec()
+                        .getBackup())
+                .isEqualTo(withBackup("offsite", "@daily").getBackup().toBuilder()
+                        .addVerify("check")
+                        .build());
+    }
 }
