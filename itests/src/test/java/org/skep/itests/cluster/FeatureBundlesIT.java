@@ -21,8 +21,9 @@ class FeatureBundlesIT {
 
     /** One command of each bundle. */
     private static final Map<String, String> COMMANDS = Map.of(
-            "org.skep.volumes",
             "org.skep.backups",
+            "swarm backup --status",
+            "org.skep.volumes",
             "volume snapshots data",
             "org.skep.plugin.host",
             "plugin ps org.skep.jobs",

@@ -29,4 +29,8 @@ public final class ValidatingVolumeDriver implements VolumeDriver {
     public void remove(VolumeDescription volume) {
         throw new AssertionError("control must not remove");
     }
+
+    public static void bind(ManagerFixture manager) {
+        manager.drivers.bindVolume(new ValidatingVolumeDriver(), Map.of("skep.driver", "local"));
+    }
 }

@@ -6,7 +6,6 @@ import static org.skep.control.testing.Users.ANN;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.control.Stacks;
@@ -153,7 +152,7 @@ class BackupOperationsTest {
 
     @Test
     void stackRestoreRemovesNewerServicesOfTheStackAndLeavesOthersAlone() {
-        manager.drivers.bindVolume(new ValidatingVolumeDriver(), Map.of("skep.driver", "local"));
+        ValidatingVolumeDriver.bind(manager);
         services.create(inStack("shop_old"), ANN);
         backup.clearObjects()
                 .addAllObjects(Inventory.of(manager.store.view()).toList())
