@@ -29,6 +29,7 @@ record RestoreWaiter(Swarm swarm, ManagerStore store, String stack, ProgressLine
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration MONITOR_PERIOD = Duration.ofSeconds(5);
     private static final String DETACHED = "The restore continues. \"service ps\" shows what the services wait for.";
 
     /** @param snapshots the volumes that the restore replaces */
@@ -42,7 +43,7 @@ record RestoreWaiter(Swarm swarm, ManagerStore store, String stack, ProgressLine
                         undecided(new DataInventory(view).volumes().filter(volume -> new StackMembers(stack, view)
                                 .includes(volume.getSpec().getAnnotations()))))
                 .toList());
-        requireNone(WaitLoop.every(POLL_INTERVAL, this::showServices)
+        requireNone(WaitLoop.every(POLL_INTERVAL, this::monitorServices)
                 .timeout(START_TIMEOUT)
                 .detachedMessage(DETACHED)
                 .until(List::isEmpty));
@@ -89,6 +90,13 @@ record RestoreWaiter(Swarm swarm, ManagerStore store, String stack, ProgressLine
         return run.getSnapshotId().equals(snapshot)
                 ? "restored"
                 : "not restored, because another command has chosen the data";
+    }
+
+    /** A task without a health check may exit soon after its start, when it reads the restored data. */
+    private List<String> monitorServices() throws InterruptedException {
+        return WaitLoop.every(POLL_INTERVAL, this::showServices)
+                .timeout(MONITOR_PERIOD)
+                .until(waiting -> !waiting.isEmpty());
     }
 
     /** Describes the services that do not run yet. */

@@ -14,13 +14,17 @@ import org.skep.api.SkepException;
 /** The space that a restore test leaves free on the file system of a directory. */
 record DiskReserve(Path directory, long bytes, LongSupplier freeBytes) {
 
+    /** A fast writer must not use up the reserve between two polls. */
+    private static final long MIN_BYTES = 1L << 30;
+
     private static final long MAX_BYTES = 5L << 30;
     private static final long POLL_MILLIS = 100;
 
-    /** Reserves a tenth of the file system, and at most 5 GiB. */
+    /** Reserves a tenth of the file system, within these limits. */
     static DiskReserve of(Path directory) {
         File file = directory.toFile();
-        return new DiskReserve(directory, Math.min(MAX_BYTES, file.getTotalSpace() / 10), file::getUsableSpace);
+        return new DiskReserve(
+                directory, Math.min(MAX_BYTES, Math.max(MIN_BYTES, file.getTotalSpace() / 10)), file::getUsableSpace);
     }
 
     void requireRoomFor(long size) {
