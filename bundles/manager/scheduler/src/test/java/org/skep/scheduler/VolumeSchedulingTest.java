@@ -346,4 +346,22 @@ class VolumeSchedulingTest extends SchedulerFixture {
                         "newest backup (from 2025-12-31T03:00:00Z), run \"volume restore data --to NODE\"",
                         "--start-empty");
     }
+
+    @Test
+    void restoredReplicasStartOnlyOnTheirData() {
+        runOnA(RelocatePolicy.COPY, 3);
+        changeVolume("data", volume -> volume.addRestoredFor("db"));
+        UnaryOperator<Task.Builder> replica = task -> mounting("data")
+                .apply(task)
+                .setServiceAnnotations(Annotations.newBuilder().setName("db"));
+        assertThat(find(task("db", task -> replica.apply(task).setSlot(2))).getNodeId())
+                .isEqualTo("a");
+
+        availability("a", NodeSpec.Availability.PAUSE);
+        String third = task("db", task -> replica.apply(task).setSlot(3));
+        assertThat(status(third).getErr()).contains("is on node host-a, which is paused");
+
+        changeVolume("data", Volume.Builder::clearRestoredFor);
+        assertThat(find(third).getNodeId()).isEqualTo("b");
+    }
 }

@@ -64,7 +64,8 @@ public record DataInventory(View view) {
 
     public List<Service> servicesOf(Volume volume) {
         return view.services().all().stream()
-                .filter(service -> new VolumeUse(view).isMountedBy(service, volume))
+                .filter(service -> new VolumeUse(view).isMountedBy(service, volume)
+                        || volume.getRestoredForList().contains(Names.of(service)))
                 .toList();
     }
 

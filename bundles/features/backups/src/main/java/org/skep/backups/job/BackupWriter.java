@@ -112,7 +112,8 @@ final class BackupWriter {
             throw SkepException.state(
                     "VOLUME_ON_SEVERAL_NODES",
                     "several nodes have their own data",
-                    "put {{.Task.Slot}} in the volume's name, or run \"volume backup " + name + " --save --exclude\"");
+                    "put {{.Task.Slot}} or {{.Node.Hostname}} in the volume's name, or run \"volume backup " + name
+                            + " --save --exclude\"");
         }
         VolumeBackupRun run = volumeRuns.backUp(volume);
         List<VolumeSnapshot> listed = target.volume(name).snapshots().orElse(List.of());

@@ -7,8 +7,10 @@ import org.skep.backups.coverage.DataInventory;
 import org.skep.control.server.NodeCall;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
+import org.skep.protocol.Node;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
+import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.store.View;
 import org.skep.store.volume.VolumeLease;
@@ -41,6 +43,25 @@ public record PendingVolume(Volume volume) {
     /** Returns an empty string if no node was chosen. */
     String nodeId() {
         return volume.getPendingRestore().getSelection().getNode();
+    }
+
+    /** Returns whether the tasks on the node mount the volume's name. */
+    boolean hasNameOf(Node node) {
+        String constraint = volume.getPendingRestore().getNameConstraint();
+        return constraint.isEmpty() || Constraint.allMet(Constraint.parseAll(List.of(constraint)), node);
+    }
+
+    String explainName() {
+        return "the name " + name() + " requires a node with "
+                + volume.getPendingRestore().getNameConstraint()
+                + "; to use the name of another node, run \"volume create NEW\", \"volume restore NEW --from " + name()
+                + restoreFlags()
+                + "\", and then \"volume update " + name() + " --start-empty\"";
+    }
+
+    private String restoreFlags() {
+        return " --target " + volume.getPendingRestore().getSelection().getTarget() + " --snapshot "
+                + DeletionRules.shortId(snapshot()) + " --to NODE";
     }
 
     long sizeBytes() {
@@ -82,9 +103,7 @@ public record PendingVolume(Volume volume) {
 
     /** Returns the error of the last attempt, or an empty string. */
     public String failure() {
-        String retry = "to try again now, run \"volume restore " + name() + " --target "
-                + volume.getPendingRestore().getSelection().getTarget() + " --snapshot "
-                + DeletionRules.shortId(snapshot()) + " --to NODE\"";
+        String retry = "to try again now, run \"volume restore " + name() + restoreFlags() + "\"";
         return failures().stream()
                 .findFirst()
                 .map(run -> run.getProblem().getMessage() + (keepsFailing() ? "; " + retry : ""))

@@ -142,7 +142,7 @@ public record RestoredState(BackupContent backup) {
                 .setSearched(true);
 
         changed.getBackupBuilder().clearRestoreNodeIds();
-        pendingRestore(volume, backup.description().target()).ifPresent(changed::setPendingRestore);
+        awaitData(volume, backup.description().target(), changed);
         if (rehearsal && DataInventory.isExternal(volume)) {
             changed.getPendingRestoreBuilder()
                     .setObstacle("a rehearsal does not mount external storage, which the running swarm may use");
@@ -167,10 +167,18 @@ public record RestoredState(BackupContent backup) {
                             .addAllLocations(live.getLocationsList());
                     boolean keepsData = backup.snapshotOf(volume).isEmpty() && DataInventory.hasLocalData(live);
                     if (members.includes(volume.getSpec().getAnnotations()) && !keepsData) {
-                        pendingRestore(volume, target).ifPresent(changed::setPendingRestore);
+                        awaitData(volume, target, changed);
                     }
                     return object.toBuilder().setVolume(changed).build();
                 }));
+    }
+
+    private void awaitData(Volume volume, String target, Volume.Builder changed) {
+        FormerUse use = FormerUse.of(volume, backup.objects());
+        pendingRestore(volume, target).ifPresent(pending -> changed.setPendingRestore(
+                        pending.toBuilder().setNameConstraint(use.nameConstraint()))
+                .clearRestoredFor()
+                .addAllRestoredFor(use.services()));
     }
 
     private Optional<PendingRestore> pendingRestore(Volume volume, String target) {

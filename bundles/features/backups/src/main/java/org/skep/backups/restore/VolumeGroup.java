@@ -61,15 +61,29 @@ public record VolumeGroup(List<PendingVolume> volumes, Set<Service> services) {
                 .map(service -> UpdateHolds.effectiveSpec(service).getTask());
     }
 
-    List<String> constraints() {
+    private List<String> constraints() {
         return tasks().flatMap(task -> task.getPlacement().getConstraintsList().stream())
                 .distinct()
                 .sorted()
                 .toList();
     }
 
+    /** Explains why the group allows none of the nodes. */
+    String explainRejection(List<Node> nodes) {
+        return volumes.stream()
+                .filter(volume -> !nodes.isEmpty() && nodes.stream().noneMatch(volume::hasNameOf))
+                .findFirst()
+                .map(PendingVolume::explainName)
+                .orElse(
+                        constraints().isEmpty()
+                                ? "no active node can run the services; join a node"
+                                : "no active node meets the constraints " + String.join(", ", constraints())
+                                        + "; join or label a node");
+    }
+
     boolean allows(Node node) {
         return Constraint.allMet(Constraint.parseAll(constraints()), node)
+                && volumes.stream().allMatch(volume -> volume.hasNameOf(node))
                 && (!node.getDescription().hasPlatform()
                         || tasks().allMatch(task ->
                                 Platforms.allows(task.getPlacement().getPlatformsList(), node)));

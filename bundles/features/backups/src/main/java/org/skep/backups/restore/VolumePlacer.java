@@ -96,13 +96,7 @@ public final class VolumePlacer {
             }
             rejections.add(rejection.get());
         }
-        String obstacle = rejections.stream()
-                .findFirst()
-                .orElse(
-                        group.constraints().isEmpty()
-                                ? "no active node can run the services; join a node"
-                                : "no active node meets the constraints " + String.join(", ", group.constraints())
-                                        + "; join or label a node");
+        String obstacle = rejections.isEmpty() ? group.explainRejection(nodes) : rejections.get(0);
         return new Placement(group, Optional.empty(), obstacle, lacksSpace);
     }
 

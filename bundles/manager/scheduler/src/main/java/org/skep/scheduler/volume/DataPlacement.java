@@ -56,6 +56,8 @@ public final class DataPlacement {
     /** For each volume that replicas share, the locations that this pass has not tried yet. */
     private final Map<String, Iterator<VolumeLocation>> untriedLocations = new HashMap<>();
 
+    private final Map<String, List<Volume>> restoredByServiceId = new HashMap<>();
+
     public DataPlacement(View view, NodeIndex index, RecentFailures failures) {
         this.view = view;
         this.use = new VolumeUse(view);
@@ -64,7 +66,8 @@ public final class DataPlacement {
     }
 
     public Decision decide(Task task, TaskRequirements requirements) {
-        Optional<Volume> held = use.findHold(task);
+        RestoredVolumes restored = restoredVolumes(task);
+        Optional<Volume> held = use.findHold(task).or(restored::findHold);
         if (held.isPresent()) {
             return held(held.get());
         }
@@ -78,6 +81,9 @@ public final class DataPlacement {
             return new Searching();
         }
         List<Volume> own = singleSlotVolumesWithData(task);
+        if (own.isEmpty() && !restored.copies().isEmpty()) {
+            return placeWithRestoredData(restored.copies(), requirements);
+        }
         // After a restore of the swarm, the slot's last task may be older than the data on another node.
         boolean decided = own.stream().noneMatch(Volume::getUndecided);
         Optional<String> previousNodeId =
@@ -106,6 +112,26 @@ public final class DataPlacement {
                 .or(() -> findUnusedSharedData(task, requirements))
                 .<Decision>map(OnNode::new)
                 .orElseGet(Anywhere::new);
+    }
+
+    private RestoredVolumes restoredVolumes(Task task) {
+        // The other rules already keep a task with the volumes of its slot.
+        List<Volume> volumes = VolumeUse.mounts(task.getSpec()).stream()
+                        .allMatch(mount -> use.isSingleSlot(task, mount))
+                ? List.of()
+                : restoredByServiceId.computeIfAbsent(task.getServiceId(), id -> RestoredVolumes.find(task, view));
+        return new RestoredVolumes(task, volumes, use);
+    }
+
+    private Decision placeWithRestoredData(List<RestoredVolumes.Copy> copies, TaskRequirements requirements) {
+        RestoredVolumes.Copy first = copies.get(0);
+        return copies.stream()
+                .flatMap(copy -> available(copy.location(), requirements).stream())
+                .min(Comparator.comparingInt(node -> node.active(requirements.serviceId())))
+                .<Decision>map(OnNode::new)
+                .orElseGet(() -> new Blocked(
+                        explain(first.volume(), first.location(), requirements),
+                        first.location().getNodeId()));
     }
 
     private static Held held(Volume volume) {

@@ -63,6 +63,8 @@ public record StackRestoreWriter(StackMembers saved, Transaction tx, StackDeploy
         // A search could select data that the user has not agreed to replace.
         Volume.Builder changed = volume.toBuilder()
                 .setPendingRestore(inBackup.getPendingRestore())
+                .clearRestoredFor()
+                .addAllRestoredFor(inBackup.getRestoredForList())
                 .setSearched(true)
                 .clearRestored();
         // Earlier restores must not count as attempts of this restore.
