@@ -2,11 +2,17 @@ package org.skep.ingress.release;
 
 import java.util.List;
 import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceExtension;
+import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmView;
+import org.skep.ingress.route.OlderNodes;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.text.Texts;
 
@@ -21,6 +27,13 @@ public final class ReleaseOptions implements ServiceExtension {
             "update.max-error-rate",
             "PERCENT",
             "Fail an update if the new tasks' share of errors exceeds the old tasks' share by this much");
+
+    private final Swarm swarm;
+
+    @Activate
+    public ReleaseOptions(@Reference Swarm swarm) {
+        this.swarm = swarm;
+    }
 
     @Override
     public List<ServiceOption> options() {
@@ -48,7 +61,27 @@ public final class ReleaseOptions implements ServiceExtension {
                                 + " applies only to the requests of routes, and the service has no route",
                         "add a route, or remove the option");
             }
+            // An older node that has joined since must not block other changes, such as scaling.
+            SwarmView view = swarm.localView();
+            if (view.service(service.name())
+                    .flatMap(stored -> stored.definition().option(option))
+                    .isEmpty()) {
+                OlderNodes.requireNone(view, option.flag());
+            }
         }
+    }
+
+    @Override
+    public List<String> explain(String serviceId) {
+        SwarmView view = swarm.localView();
+        boolean waits = view.service(serviceId)
+                .flatMap(ServiceInfo::checkedUpdate)
+                .filter(update -> options().stream().anyMatch(update::waitsFor))
+                .isPresent();
+        return OlderNodes.withProxy(view).stream()
+                .filter(node -> waits)
+                .map(node -> "the update waits until Skep on node " + node + " is upgraded")
+                .toList();
     }
 
     /** Returns empty if the option is missing or invalid. */

@@ -38,7 +38,15 @@ public final class OlderNodes {
                 .toList();
     }
 
-    /** @param feature the name of the feature, in the plural */
+    /** Returns the host names of the older nodes that run the proxy. */
+    public static List<String> withProxy(SwarmView view) {
+        return ProxySettings.of(view).stream()
+                .flatMap(settings -> in(view).stream().filter(node -> settings.selects(node.id())))
+                .map(NodeInfo::hostname)
+                .toList();
+    }
+
+    /** @param feature completes the sentence "Skep does not support ..." */
     public static void requireNone(SwarmView view, String feature) {
         String names = in(view).stream().map(NodeInfo::hostname).collect(Collectors.joining(", "));
         if (!names.isEmpty()) {

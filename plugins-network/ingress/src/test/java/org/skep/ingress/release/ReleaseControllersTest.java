@@ -26,6 +26,7 @@ import org.skep.testkit.TestSwarm;
 /** Tests the weights and the error check with the real orchestrator, and with counts that the test provides. */
 class ReleaseControllersTest {
     private final TestSwarm swarm = new TestSwarm();
+    private final ReleaseOptions options = new ReleaseOptions(swarm.swarm());
     private final TestService web = TestService.replicated("web", 2)
             .option(Route.OPTION, "shop.test:80")
             .label("skep.update.canary", "1")
@@ -115,8 +116,33 @@ class ReleaseControllersTest {
     }
 
     @Test
+    void startsNoCanaryWhileAnOlderNodeRunsTheProxy() {
+        String old = swarm.addNode("old");
+        swarm.setFeatureLevel(old, 2);
+        options.validate(web.definition(), List.of());
+        swarm.deploy(web.image("example:3"));
+        pass(10);
+        assertThat(swarm.runningImages("web")).doesNotContain("example:3");
+        assertThat(options.explain(id)).containsExactly("the update waits until Skep on node old is upgraded");
+
+        swarm.setFeatureLevel(old, 3);
+        pass(2);
+        assertThat(swarm.runningImages("web")).contains("example:3");
+        assertThat(options.explain(id)).isEmpty();
+    }
+
+    @Test
+    void refusesNewOptionsWhileANodeIsOlder() {
+        swarm.setFeatureLevel(swarm.addNode("old"), 2);
+        TestService api = TestService.replicated("api", 1)
+                .option(Route.OPTION, "api.test:80")
+                .option(ReleaseOptions.MAX_ERROR_RATE, "2");
+        assertThatThrownBy(() -> options.validate(api.definition(), List.of()))
+                .hasMessageContaining("Skep on old does not support --update-max-error-rate yet");
+    }
+
+    @Test
     void refusesInvalidOptions() {
-        ReleaseOptions options = new ReleaseOptions();
         assertThatThrownBy(() -> options.validate(
                         web.option(ReleaseOptions.CANARY_WEIGHT, "101").definition(), List.of()))
                 .hasMessageContaining("invalid --update-canary-weight '101'");
