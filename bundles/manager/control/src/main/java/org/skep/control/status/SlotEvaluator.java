@@ -115,6 +115,10 @@ final class SlotEvaluator {
         Task task = currentTasks.stream()
                 .sorted(Comparator.comparing(SlotEvaluator::preferenceOrder))
                 .findFirst()
+                // An outdated task that still runs may be older than a stopped task, such as an aborted canary.
+                .or(() -> newestFirst.stream()
+                        .filter(other -> isDesired(other) && TaskStatuses.isLive(other))
+                        .findFirst())
                 .orElse(newestFirst.get(0));
         String suffix = ServiceState.isGlobal(service) ? explainer.hostname(id) : id;
         return new SlotStatus(

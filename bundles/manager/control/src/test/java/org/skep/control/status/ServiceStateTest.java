@@ -90,6 +90,18 @@ class ServiceStateTest {
         assertThat(converged.slots()).extracting(SlotStatus::name).containsExactly("web.1", "web.2");
     }
 
+    @Test
+    void slotThatAwaitsAnUpdateShowsItsRunningTaskInsteadOfAnAbortedCanary() {
+        Task.Builder old = task(1, TaskState.RUNNING);
+        Task.Builder canary = task(1, TaskState.SHUTDOWN);
+        web.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("web:v3");
+
+        SlotStatus slot = after(0, old, canary).slots().get(0);
+
+        assertThat(slot.task()).isEqualTo(old.build());
+        assertThat(slot.counts()).isFalse();
+    }
+
     private Task.Builder preStartTask(TaskState state) {
         web.getSpecBuilder().getTaskBuilder().clearPreStart().addPreStartBuilder();
         web.getPreStartBuilder().setStep(1);
