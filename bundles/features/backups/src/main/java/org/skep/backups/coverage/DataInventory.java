@@ -3,8 +3,11 @@ package org.skep.backups.coverage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -84,26 +87,35 @@ public record DataInventory(View view) {
         Set<String> localImages = view.nodes().all().stream()
                 .flatMap(node -> node.getDescription().getLocalImagesList().stream())
                 .collect(Collectors.toSet());
-        for (Service service : view.services().all().stream()
-                .sorted(Comparator.comparing(Names::of))
-                .toList()) {
-            ContainerSpec container = service.getSpec().getTask().getContainer();
-            String user = "used by service " + Names.of(service);
-            for (Mount mount : container.getMountsList()) {
-                if (mount.getType() == Mount.Type.BIND) {
-                    uncovered.add(new Uncovered("bind mount " + mount.getSource(), user));
-                } else if (mount.getType() == Mount.Type.VOLUME && !VolumeUse.isNamed(mount)) {
-                    uncovered.add(new Uncovered("anonymous volume " + mount.getTarget(), user));
-                } else if (isUnrecordedExternal(mount)) {
-                    uncovered.add(new Uncovered("external volume " + mount.getSource(), user));
-                }
-            }
-            if (localImages.contains(container.getImage())
-                    && SwarmImageName.of(container.getImage()).isEmpty()) {
-                uncovered.add(new Uncovered("image " + container.getImage(), "built or loaded on a node, and " + user));
+        Map<String, Set<String>> servicesByData = new TreeMap<>();
+        for (Service service : view.services().all()) {
+            uncoveredData(service.getSpec().getTask().getContainer(), localImages)
+                    .forEach(data -> servicesByData
+                            .computeIfAbsent(data, key -> new TreeSet<>())
+                            .add(Names.of(service)));
+        }
+        servicesByData.forEach((data, services) -> uncovered.add(new Uncovered(
+                data,
+                (services.size() == 1 ? "used by service " : "used by services ") + String.join(", ", services))));
+        return uncovered;
+    }
+
+    private List<String> uncoveredData(ContainerSpec container, Set<String> localImages) {
+        List<String> data = new ArrayList<>();
+        for (Mount mount : container.getMountsList()) {
+            if (mount.getType() == Mount.Type.BIND) {
+                data.add("bind mount " + mount.getSource());
+            } else if (mount.getType() == Mount.Type.VOLUME && !VolumeUse.isNamed(mount)) {
+                data.add("anonymous volume " + mount.getTarget());
+            } else if (isUnrecordedExternal(mount)) {
+                data.add("external volume " + mount.getSource());
             }
         }
-        return uncovered;
+        if (localImages.contains(container.getImage())
+                && SwarmImageName.of(container.getImage()).isEmpty()) {
+            data.add("node-local image " + container.getImage());
+        }
+        return data;
     }
 
     /** Returns a warning if the volume looks like a database whose files are saved while they change. */

@@ -1,0 +1,35 @@
+package org.skep.backups.coverage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.skep.backups.SampleSwarm;
+import org.skep.backups.coverage.DataInventory.Uncovered;
+import org.skep.protocol.Mount;
+
+class DataInventoryTest {
+
+    private final SampleSwarm swarm = new SampleSwarm();
+
+    @Test
+    void listsUncoveredDataOnceWithAllItsServices() {
+        for (String name : List.of("web", "api")) {
+            swarm.service(name)
+                    .getContainerBuilder()
+                    .setImage(name)
+                    .addMountsBuilder()
+                    .setType(Mount.Type.BIND)
+                    .setSource("/srv/uploads");
+        }
+        swarm.add().getNodeBuilder().setId("node").getDescriptionBuilder().addLocalImages("web");
+        swarm.volume("data", "host");
+        swarm.volume("cache", "host").getBackupBuilder().setExclude(true);
+
+        assertThat(new DataInventory(swarm.backup().objects()).uncovered())
+                .containsExactly(
+                        new Uncovered("volume cache", "the volume is excluded"),
+                        new Uncovered("bind mount /srv/uploads", "used by services api, web"),
+                        new Uncovered("node-local image web", "used by service web"));
+    }
+}
