@@ -4,6 +4,6 @@ package org.skep.api.alert;
 public enum Severity {
     WARNING,
     CRITICAL,
-    /** Not a problem, but news such as a successful release.  */
+    /** Not a problem, but news such as a successful release. */
     INFO
 }

@@ -7,7 +7,7 @@ import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.FileTarget;
 
 /**
- * A task's reference to a secret or config .
+ * A task's reference to a secret or config.
  *
  * @param isSecret true for a secret, false for a config
  * @param id the ID of the secret or config, whose content never changes
