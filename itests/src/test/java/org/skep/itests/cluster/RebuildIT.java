@@ -75,6 +75,11 @@ class RebuildIT {
                 SwarmFixture.eventually(host + " runs the plug-in", () -> skep(host, "bundle ls")
                         .contains("scratch"));
             }
+            assertThat(SwarmFixture.runningTasks(newManager, "tools_idle"))
+                    .as("the Compose project of the old manager")
+                    .singleElement()
+                    .asString()
+                    .endsWith("@host4");
             assertThat(skep(newManager, "image ls")).contains("shop").doesNotContain("missing", "unused");
             assertThat(skep(newManager, "node ls --format {{.Hostname}}").lines())
                     .containsExactlyInAnyOrder("host4", "host5");
@@ -100,6 +105,10 @@ class RebuildIT {
         Path archive = manager.home().resolve("unused.tar");
         shell(manager, "docker tag busybox unused && docker save -o " + archive + " unused");
         swarm.skep("image load " + archive);
+        Path project = Files.writeString(
+                manager.home().resolve("tools.yaml"),
+                "services: {idle: {image: busybox, command: sleep 90034, stop_signal: SIGKILL}}");
+        swarm.skep("compose -p tools -f " + project + " up -d");
         Files.writeString(ca, swarm.skep("certificate ca"));
         return swarm;
     }

@@ -18,7 +18,7 @@ public final class Revisions {
     public static final Requester SWARM = Requester.getDefaultInstance();
 
     private static final String STACK_PREFIX = "stack/";
-    private static final int MAX_REVISIONS = 20;
+    public static final int MAX_REVISIONS = 20;
 
     /** Limits the history of one stack, whose configs may be large. */
     private static final long MAX_STACK_BYTES = 16 << 20;
@@ -143,7 +143,7 @@ public final class Revisions {
         of(tx, ownerKey).forEach(revision -> tx.delete(Kind.REVISION, revision.getId()));
     }
 
-    private static String id(String ownerKey, long number) {
+    public static String id(String ownerKey, long number) {
         return ownerKey + "." + number;
     }
 }

@@ -2,19 +2,20 @@ package org.skep.backups.command;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
-import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
-import org.skep.api.swarm.SwarmView;
 import org.skep.backups.coverage.DataInventory;
 import org.skep.backups.restore.PendingVolume;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.stack.StackMembers;
 import org.skep.control.server.validation.ServiceValidator;
+import org.skep.control.status.ServiceState;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.shell.commands.progress.WaitLoop;
@@ -102,20 +103,20 @@ record RestoreWaiter(Swarm swarm, ManagerStore store, String stack, ProgressLine
     /** Describes the services that do not run yet. */
     private List<String> showServices() {
         View view = store.localView();
-        SwarmView plugin = swarm.localView();
         List<String> waiting = new ArrayList<>();
-        for (ServiceInfo service : plugin.services()) {
-            if (view.services()
-                    .get(service.id())
-                    .map(Service::getSpec)
-                    .filter(spec -> !ServiceValidator.isJob(spec)
-                            && new StackMembers(stack, view).includes(spec.getAnnotations()))
-                    .isPresent()) {
-                String prefix = "service " + service.name() + ": ";
-                boolean runs = service.phase() == ServiceInfo.Phase.CONVERGED;
-                progress.show(prefix, runs ? "running" : service.reason());
+        for (Service service : view.services().all().stream()
+                .sorted(Comparator.comparing(Names::of))
+                .toList()) {
+            ServiceSpec spec = service.getSpec();
+            if (!ServiceValidator.isJob(spec) && new StackMembers(stack, view).includes(spec.getAnnotations())) {
+                ServiceState state = ServiceState.of(
+                        service, view.tasks().allOfService(service.getId()), view.nodes()::get, swarm.now());
+                String prefix = "service " + state.name() + ": ";
+                // An update stays paused even if all its tasks run.
+                boolean runs = state.complete() && !state.updating();
+                progress.show(prefix, runs ? "running" : state.reason());
                 if (!runs) {
-                    waiting.add(prefix + service.reason());
+                    waiting.add(prefix + state.reason());
                 }
             }
         }

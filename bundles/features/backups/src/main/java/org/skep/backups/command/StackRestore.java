@@ -24,6 +24,7 @@ import org.skep.backups.repository.Scratch;
 import org.skep.backups.repository.Target;
 import org.skep.backups.restore.PendingVolume;
 import org.skep.backups.restore.RestoredState;
+import org.skep.backups.restore.UnfinishedUpdates;
 import org.skep.backups.restore.VolumePlacer;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
@@ -119,12 +120,13 @@ public final class StackRestore implements ShellCommand {
         SwarmView view = swarm.view();
         String name = SwarmBackupToTarget.targetName(targetName, view);
         Target target = disk.target(new BackupTargets(store.localView()).get(name));
-        BackupContent backup;
+        UnfinishedUpdates updates;
         try {
-            backup = target.open(target.backupsOf(view.id()), backupId);
+            updates = new UnfinishedUpdates(target.open(target.backupsOf(view.id()), backupId));
         } catch (IOException e) {
             throw Scratch.failure(e);
         }
+        BackupContent backup = updates.rollBack();
         if (services(backup).isEmpty()) {
             throw SkepException.user(
                     ErrorCodes.NOT_FOUND,
@@ -133,6 +135,7 @@ public final class StackRestore implements ShellCommand {
         }
         Backup objects = new RestoredState(backup).forStack(stack, name, store.localView());
         List<String> lines = describe(backup, objects, session);
+        lines.addAll(updates.describe(stack));
         if (dryRun) {
             return new Outcome.Text(lines);
         }

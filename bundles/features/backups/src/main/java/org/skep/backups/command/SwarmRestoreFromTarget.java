@@ -24,6 +24,7 @@ import org.skep.backups.repository.Scratch;
 import org.skep.backups.repository.Target;
 import org.skep.backups.restore.PendingVolume;
 import org.skep.backups.restore.RestoredState;
+import org.skep.backups.restore.UnfinishedUpdates;
 import org.skep.backups.state.Restore;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.stack.StackMembers;
@@ -124,12 +125,13 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
             TargetRestoreOptions options = request.options();
             Target target = disk.target(access);
             target.clearCache();
-            BackupContent backup = target.open(target.backups(), options.backup());
-            Backup state =
-                    new RestoredState(backup).forNewHosts(access, options.nodes(), options.rehearse(), Instant.now());
+            UnfinishedUpdates updates = new UnfinishedUpdates(target.open(target.backups(), options.backup()));
+            BackupContent backup = updates.rollBack();
+            Backup state = new RestoredState(backup)
+                    .forNewHosts(access, config.hostname(), options.nodes(), options.rehearse(), Instant.now());
             FirstHost host = new FirstHost(config, disk, target, new ProgressLines(session));
             RestorePlan plan = host.plan(backup, state.objects(), options.nodes());
-            print(plan, state, session);
+            print(plan, state, updates, session);
             if (request.dryRun()) {
                 return;
             }
@@ -149,13 +151,14 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
         }
     }
 
-    private static void print(RestorePlan plan, Backup state, Session session) {
+    private static void print(RestorePlan plan, Backup state, UnfinishedUpdates updates, Session session) {
         PrintStream out = session.out();
         out.println("This node becomes the first manager, and restores " + plan.backup() + ":");
         out.println("  " + state.summary());
         out.println("  images and plug-ins: "
                 + DecimalSize.print(plan.backup().description().fileBytes()));
         plan.lines().forEach(out::println);
+        updates.describe(StackMembers.ANY_STACK).forEach(out::println);
         new DataInventory(plan.backup().objects())
                 .uncovered()
                 .forEach(data -> out.println("  not in the backup: " + data.name() + " (" + data.reason() + ")"));

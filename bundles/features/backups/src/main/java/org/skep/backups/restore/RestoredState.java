@@ -1,14 +1,17 @@
 package org.skep.backups.restore;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.backups.coverage.DataInventory;
 import org.skep.backups.repository.BackupContent;
 import org.skep.backups.state.Restore;
 import org.skep.backups.state.SavedVolume;
+import org.skep.control.Stacks;
 import org.skep.control.server.stack.StackMembers;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.pki.Blacklist;
@@ -47,16 +50,19 @@ public record RestoredState(BackupContent backup) {
      * neither contacts nor admits the hosts of the running swarm.
      *
      * @param access the location and the credentials that opened the backup, which may have changed since the backup
+     * @param hostname the name of the first host
      */
-    public Backup forNewHosts(StoredBackupTarget access, int minNodes, boolean rehearsal, Instant now) {
+    public Backup forNewHosts(
+            StoredBackupTarget access, String hostname, int minNodes, boolean rehearsal, Instant now) {
         View saved = backup.objects();
         String target = backup.description().target();
         Set<Slot> unfinished = saved.tasks().all().stream()
                 .filter(task -> task.getStatus().getState().getNumber() <= TaskState.RUNNING_VALUE)
                 .map(Slot::of)
                 .collect(Collectors.toSet());
+        NodeIdConstraints constraints = new NodeIdConstraints(saved, hostname);
         Stream<ObjectChange> objects = Inventory.of(saved)
-                .filter(object -> !object.hasNode())
+                .filter(object -> !object.hasNode() && !isOneOff(object))
                 // The tasks of finished slots stay, so that a completed job does not run again.
                 .filter(object -> !object.hasTask()
                         || isReplicated(object.getTask()) && !unfinished.contains(Slot.of(object.getTask())))
@@ -67,7 +73,8 @@ public record RestoredState(BackupContent backup) {
                         object.toBuilder()
                                 .setVolume(withoutData(object.getVolume(), rehearsal))
                                 .build();
-                    case SERVICE -> rehearsal ? withoutExternalStorage(object) : object;
+                    case SERVICE, REVISION ->
+                        withSpecs(object, spec -> constraints.replace(rehearsal ? withoutExternalStorage(spec) : spec));
                     case SECRET ->
                         Names.of(object.getSecret()).equals(BackupTargets.secretName(target))
                                 ? withAccess(object, target, access)
@@ -77,6 +84,16 @@ public record RestoredState(BackupContent backup) {
         Restore restore = new Restore(access.getTarget().getRepository(), backup.id(), minNodes, false);
         return backup.withObjects(
                 Stream.concat(objects, Stream.of(BackupContent.resource(Restore.TYPE, Restore.NAME, restore))));
+    }
+
+    /** The command of a one-off service, from {@code compose run}, must not run again. */
+    private boolean isOneOff(ObjectChange object) {
+        return Stream.of(
+                        object.getService().getId(),
+                        object.getTask().getServiceId(),
+                        object.getRevision().getServiceId())
+                .flatMap(id -> backup.objects().services().get(id).stream())
+                .anyMatch(service -> service.getSpec().getAnnotations().containsLabels(Stacks.ONE_OFF_LABEL));
     }
 
     private boolean isReplicated(Task task) {
@@ -98,21 +115,33 @@ public record RestoredState(BackupContent backup) {
                 .build();
     }
 
-    /** A constraint stops the tasks whose external storage has no volume that could wait. */
-    private ObjectChange withoutExternalStorage(ObjectChange object) {
+    /** Changes all specifications in a service or a revision, so that the change also applies after a rollback. */
+    private static ObjectChange withSpecs(ObjectChange object, UnaryOperator<ServiceSpec> change) {
         ObjectChange.Builder changed = object.toBuilder();
-        Service.Builder service = changed.getServiceBuilder();
-        service.setSpec(constrained(service.getSpec()));
-        if (service.hasPreviousSpec()) {
-            service.setPreviousSpec(constrained(service.getPreviousSpec()));
-        }
-        if (service.hasRetainedSpec()) {
-            service.setRetainedSpec(constrained(service.getRetainedSpec()));
+        if (object.hasService()) {
+            Service.Builder service = changed.getServiceBuilder();
+            service.setSpec(change.apply(service.getSpec()));
+            if (service.hasPreviousSpec()) {
+                service.setPreviousSpec(change.apply(service.getPreviousSpec()));
+            }
+            if (service.hasRetainedSpec()) {
+                service.setRetainedSpec(change.apply(service.getRetainedSpec()));
+            }
+        } else if (object.getRevision().hasStack()) {
+            List<ServiceSpec> services = object.getRevision().getStack().getServicesList();
+            changed.getRevisionBuilder()
+                    .getStackBuilder()
+                    .clearServices()
+                    .addAllServices(services.stream().map(change).toList());
+        } else {
+            changed.getRevisionBuilder()
+                    .setSpec(change.apply(object.getRevision().getSpec()));
         }
         return changed.build();
     }
 
-    private ServiceSpec constrained(ServiceSpec spec) {
+    /** A constraint stops the tasks whose external storage has no volume that could wait. */
+    private ServiceSpec withoutExternalStorage(ServiceSpec spec) {
         ServiceSpec.Builder changed = spec.toBuilder();
         if (spec.getTask().getContainer().getMountsList().stream()
                 .anyMatch(new DataInventory(backup.objects())::isUnrecordedExternal)) {

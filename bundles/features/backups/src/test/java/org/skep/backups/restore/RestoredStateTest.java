@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.skep.api.runtime.ContainerLabels;
 import org.skep.backups.SampleSwarm;
 import org.skep.control.Stacks;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.protocol.Names;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.TaskSpec;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.StoredBackupTarget;
@@ -20,7 +24,12 @@ class RestoredStateTest {
 
     private View restore(boolean rehearsal) {
         return new RestoredState(swarm.backup())
-                .forNewHosts(StoredBackupTarget.newBuilder().setPassword("new").build(), 1, rehearsal, Instant.EPOCH)
+                .forNewHosts(
+                        StoredBackupTarget.newBuilder().setPassword("new").build(),
+                        "first",
+                        1,
+                        rehearsal,
+                        Instant.EPOCH)
                 .objects();
     }
 
@@ -65,6 +74,73 @@ class RestoredStateTest {
                         .getPlacement()
                         .getConstraintsList())
                 .containsExactly("node.labels.rehearsal-external-storage==allow");
+    }
+
+    private void addNode(String name) {
+        swarm.add().getNodeBuilder().setId("id-" + name).getDescriptionBuilder().setHostname(name);
+    }
+
+    private TaskSpec.Builder pinnedService(String name, String node) {
+        TaskSpec.Builder task = swarm.service(name);
+        task.getPlacementBuilder().addConstraints("node.id == id-" + node);
+        return task;
+    }
+
+    private List<String> constraints(String service) {
+        return restore(false)
+                .services()
+                .named(service)
+                .orElseThrow()
+                .getSpec()
+                .getTask()
+                .getPlacement()
+                .getConstraintsList();
+    }
+
+    @Test
+    void constraintsOnNodeIdsUseHostNames() {
+        addNode("a");
+        addNode("b");
+        TaskSpec.Builder pinned = pinnedService("pinned", "a");
+        pinned.getPlacementBuilder().addConstraints("node.id!=id-b");
+        swarm.add()
+                .getRevisionBuilder()
+                .setId("stack/app.1")
+                .getStackBuilder()
+                .addServicesBuilder()
+                .setTask(pinned);
+        pinnedService("blog", "a").getContainerBuilder().putLabels(ContainerLabels.PROJECT, "blog");
+        assertThat(constraints("pinned")).containsExactly("node.hostname==a", "node.id!=id-b");
+        assertThat(restore(false)
+                        .revisions()
+                        .get("stack/app.1")
+                        .orElseThrow()
+                        .getStack()
+                        .getServices(0)
+                        .getTask()
+                        .getPlacement()
+                        .getConstraintsList())
+                .isEqualTo(constraints("pinned"));
+        assertThat(constraints("blog")).containsExactly("node.hostname==first");
+
+        pinnedService("wiki", "b").getContainerBuilder().putLabels(ContainerLabels.PROJECT, "wiki");
+        assertThat(constraints("blog")).containsExactly("node.hostname==a");
+        assertThat(constraints("wiki")).containsExactly("node.hostname==b");
+    }
+
+    @Test
+    void dropsOneOffServices() {
+        ServiceSpec.Builder spec = swarm.add().getServiceBuilder().setId("run").getSpecBuilder();
+        spec.getReplicatedBuilder().setReplicas(1);
+        spec.getAnnotationsBuilder().setName("run").putLabels(Stacks.ONE_OFF_LABEL, "True");
+        swarm.add()
+                .getTaskBuilder()
+                .setId("task")
+                .setServiceId("run")
+                .getStatusBuilder()
+                .setState(TaskState.COMPLETE);
+        assertThat(restore(false).services().all()).isEmpty();
+        assertThat(restore(false).tasks().all()).isEmpty();
     }
 
     @Test

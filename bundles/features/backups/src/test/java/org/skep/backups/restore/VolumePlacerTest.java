@@ -28,7 +28,7 @@ class VolumePlacerTest {
     /** Returns the node or the obstacle of each volume. */
     private Map<String, String> place() throws InterruptedException {
         View view = new RestoredState(swarm.backup())
-                .forNewHosts(StoredBackupTarget.getDefaultInstance(), 1, false, Instant.EPOCH)
+                .forNewHosts(StoredBackupTarget.getDefaultInstance(), "first", 1, false, Instant.EPOCH)
                 .objects();
         List<Node> nodes = disks.keySet().stream()
                 .map(name -> Node.newBuilder()

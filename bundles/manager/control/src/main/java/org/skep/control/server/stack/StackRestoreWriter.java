@@ -2,15 +2,19 @@ package org.skep.control.server.stack;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.skep.control.Stacks;
+import org.skep.control.status.ServiceState;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
+import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
+import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
 import org.skep.store.Revisions;
 import org.skep.store.Transaction;
@@ -43,10 +47,10 @@ public record StackRestoreWriter(StackMembers saved, Transaction tx, StackDeploy
                 .toList()
                 .forEach(task -> tx.update(
                         task.toBuilder().setDesiredState(TaskState.REMOVE).build()));
+        saved.services().forEach(this::restoreCompletedSteps);
         saved.view().volumes().all().stream().filter(Volume::hasPendingRestore).forEach(this::awaitData);
         // As after any other rollback, a Git repository must not deploy its newest commit again.
-        Revisions.of(saved.view(), Revisions.ofStack(saved.stack())).stream()
-                .findFirst()
+        restoredRevision()
                 .ifPresent(revision -> releases.begin(
                         Revision.newBuilder()
                                 .setStack(revision.getStack().toBuilder().clearRollbackOnFailure())
@@ -55,6 +59,29 @@ public record StackRestoreWriter(StackMembers saved, Transaction tx, StackDeploy
                         revision.getRelease().getCommit(),
                         deployment.changes(),
                         hadCanaries));
+    }
+
+    /** If services of the backup were rolled back, the stack does not run the revision of an unsuccessful release. */
+    private Optional<Revision> restoredRevision() {
+        List<Revision> newestFirst = Revisions.of(saved.view(), Revisions.ofStack(saved.stack()));
+        boolean rolledBack = saved.services().stream()
+                .anyMatch(service ->
+                        ServiceState.isRollback(service.getUpdateStatus().getState()));
+        return newestFirst.stream()
+                .filter(revision -> rolledBack && revision.getRelease().getResult() == StackRelease.Result.SUCCEEDED)
+                .findFirst()
+                .or(() -> newestFirst.stream().findFirst());
+    }
+
+    /** The restored data lacks the later migrations, so a rollback to a later revision must not skip its steps. */
+    private void restoreCompletedSteps(Service inBackup) {
+        tx.services().named(Names.of(inBackup)).filter(Service::hasPreStart).ifPresent(service -> {
+            Service.Builder changed = service.toBuilder();
+            changed.getPreStartBuilder()
+                    .clearCompleted()
+                    .addAllCompleted(inBackup.getPreStart().getCompletedList());
+            tx.update(changed.build());
+        });
     }
 
     private void awaitData(Volume inBackup) {

@@ -181,6 +181,24 @@ class BackupOperationsTest {
     }
 
     @Test
+    void stackRestoreForgetsThePreStartStepsThatCompletedAfterTheBackup() {
+        services.create(inStack("shop_web"), ANN);
+        completeSteps("first");
+        backup.clearObjects()
+                .addAllObjects(Inventory.of(manager.store.view()).toList())
+                .setStack("shop");
+        completeSteps("second");
+        restore(false);
+        assertThat(services.get("shop_web").getPreStart().getCompletedList()).containsExactly("first");
+    }
+
+    private void completeSteps(String digest) {
+        Service.Builder changed = services.get("shop_web").toBuilder();
+        changed.getPreStartBuilder().addCompleted(digest);
+        manager.store.write(tx -> tx.update(changed.build()));
+    }
+
+    @Test
     void stackRestoreEndsTheTasksOfChangedServicesAtOnce() {
         services.create(inStack("shop_web"), ANN);
         backup.clearObjects()

@@ -1,0 +1,148 @@
+package org.skep.backups.restore;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.skep.backups.repository.BackupContent;
+import org.skep.control.server.service.ServiceSpecUpdater;
+import org.skep.control.server.stack.StackMembers;
+import org.skep.control.server.validation.ServiceValidator;
+import org.skep.protocol.CheckedUpdates;
+import org.skep.protocol.Meta;
+import org.skep.protocol.Names;
+import org.skep.protocol.PreStartSteps;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.Times;
+import org.skep.protocol.UpdateStatus;
+import org.skep.protocol.UpdateStatus.UpdateState;
+import org.skep.protocol.placement.Outdated;
+import org.skep.protocol.revision.Revision;
+import org.skep.protocol.store.ChangeAction;
+import org.skep.protocol.store.ObjectChange;
+import org.skep.store.Revisions;
+import org.skep.store.View;
+import org.skep.store.backup.Inventory;
+
+/**
+ * The updates in a backup that were paused, or that waited for a promotion or for pre-start steps. The old tasks served
+ * the requests then. A restore has no old tasks, so all replicas would start with the failed or untested revision.
+ */
+public final class UnfinishedUpdates {
+
+    private static final String REASON = "the swarm was restored from a backup in which the update had not finished";
+
+    private final BackupContent backup;
+    private final View saved;
+
+    /** The services after their rollbacks, by ID. */
+    private final Map<String, Service> rolledBack = new HashMap<>();
+
+    public UnfinishedUpdates(BackupContent backup) {
+        this.backup = backup;
+        this.saved = backup.objects();
+        for (Service service : saved.services().all()) {
+            // A job has no tasks that must keep running, and a rollback would run the job again.
+            if (!ServiceValidator.isJob(service.getSpec())) {
+                specOfOldTasks(service).ifPresent(spec -> rolledBack.put(service.getId(), rollBack(service, spec)));
+            }
+        }
+    }
+
+    /** Returns the backup as if Skep had rolled back the updates. */
+    public BackupContent rollBack() {
+        Stream<ObjectChange> objects = Inventory.of(saved)
+                .filter(object -> !isExpired(object.getRevision()))
+                .map(object -> Optional.ofNullable(
+                                rolledBack.get(object.getService().getId()))
+                        .map(service -> object.toBuilder().setService(service).build())
+                        .orElse(object));
+        Stream<ObjectChange> revisions = rolledBack.values().stream().map(service -> ObjectChange.newBuilder()
+                .setAction(ChangeAction.CHANGE_ACTION_CREATE)
+                .setRevision(revisionOf(service))
+                .build());
+        return new BackupContent(backup.id(), backup.withObjects(Stream.concat(objects, revisions)));
+    }
+
+    private boolean isExpired(Revision revision) {
+        Service service = rolledBack.get(revision.getServiceId());
+        return service != null && revision.getNumber() <= service.getRevision() - Revisions.MAX_REVISIONS;
+    }
+
+    private Revision revisionOf(Service service) {
+        long target = Revisions.of(saved, service.getId()).stream()
+                .filter(revision -> !ServiceSpecUpdater.tasksDiffer(revision.getSpec(), service.getSpec()))
+                .mapToLong(Revision::getNumber)
+                .findFirst()
+                .orElse(0);
+        return Revision.newBuilder()
+                .setId(Revisions.id(service.getId(), service.getRevision()))
+                .setMeta(Meta.newBuilder()
+                        .setCreatedAt(Times.timestamp(backup.state().madeAt())))
+                .setServiceId(service.getId())
+                .setNumber(service.getRevision())
+                .setSpec(service.getSpec())
+                .setBy(Revisions.SWARM)
+                .setRollbackTo(target)
+                .build();
+    }
+
+    /** @param stack {@link StackMembers#ANY_STACK} for the whole swarm */
+    public List<String> describe(String stack) {
+        return rolledBack.values().stream()
+                .filter(service -> new StackMembers(stack, saved)
+                        .includes(service.getSpec().getAnnotations()))
+                .map(service -> "  service " + Names.of(service) + ": rolled back, because its update had not finished")
+                .sorted()
+                .toList();
+    }
+
+    private Optional<ServiceSpec> specOfOldTasks(Service service) {
+        if (CheckedUpdates.isUnpromoted(service)) {
+            return Optional.of(service.getPreviousSpec());
+        }
+        if (service.hasRetainedSpec()) {
+            return Optional.of(service.getRetainedSpec());
+        }
+        if (service.getUpdateStatus().getState() != UpdateState.PAUSED) {
+            return Optional.empty();
+        }
+        // After several failed updates, the previous specification has failed too.
+        return saved.tasks().ofService(service.getId()).stream()
+                .filter(task -> task.getDesiredState() == TaskState.RUNNING
+                        && task.getStatus().getState() == TaskState.RUNNING)
+                .min(Comparator.comparing(task -> task.getSpecVersion().getIndex()))
+                .flatMap(oldest -> Revisions.of(saved, service.getId()).stream()
+                        .map(Revision::getSpec)
+                        .filter(spec -> !Outdated.test(
+                                oldest, service.toBuilder().setSpec(spec).build(), saved.nodes()::get))
+                        .findFirst())
+                .filter(spec -> ServiceSpecUpdater.tasksDiffer(spec, service.getSpec()));
+    }
+
+    private static Service rollBack(Service service, ServiceSpec spec) {
+        Service.Builder changed = service.toBuilder()
+                .setSpec(spec)
+                .setSpecVersion(service.getMeta().getVersion())
+                .setRevision(service.getRevision() + 1)
+                .clearPreviousSpec()
+                .clearPreviousSpecVersion()
+                .clearRetainedSpec()
+                .clearRetainedSpecVersion()
+                .clearHeldBy()
+                .setUpdateStatus(UpdateStatus.newBuilder()
+                        .setState(UpdateState.ROLLBACK_COMPLETED)
+                        .setMessage("rollback completed")
+                        .setFailure(REASON));
+        if (spec.hasReplicated()) {
+            changed.getSpecBuilder().setReplicated(service.getSpec().getReplicated());
+        }
+        PreStartSteps.begin(changed);
+        PreStartSteps.skipIfCompleted(changed);
+        return changed.build();
+    }
+}
