@@ -134,7 +134,8 @@ class LocalPluginsTest {
 
     @Test
     void rollsBackUpdateThatFailsToStart() throws Exception {
-        install(TestJar.of("a", "1.0.0").exporting("p"));
+        byte[] first = TestJar.of("a", "1.0.0").exporting("p").bytes();
+        plugins.install("a.jar", first).apply();
         install(TestJar.of("user", "1.0.0").importing("p"));
         TestJar next = TestJar.of("a", "2.0.0").exporting("p").with("Bundle-Activator", "p.Missing");
         Change change = plugins.update("a", "a.jar", next.bytes());
@@ -142,8 +143,7 @@ class LocalPluginsTest {
         assertThatThrownBy(change::apply).hasMessageStartingWith("a 2.0.0 failed to start: ");
         assertRuns("a", "1.0.0");
         assertRuns("user", "1.0.0");
-        assertThat(Files.readAllBytes(stateDir.resolve("bundles/a.jar")))
-                .isEqualTo(TestJar.of("a", "1.0.0").exporting("p").bytes());
+        assertThat(Files.readAllBytes(stateDir.resolve("bundles/a.jar"))).isEqualTo(first);
     }
 
     private void assertRuns(String name, String version) {
