@@ -4,7 +4,7 @@
 
   <groupId>org.skep</groupId>
   <artifactId>org.skep.parent</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Skep</name>
   <description>Docker's swarm mode on the JVM, built from hot-swappable OSGi bundles and operated from a swarm&gt; shell.</description>
