@@ -147,7 +147,11 @@ MAVEN_HOME="${MAVEN_USER_HOME}/wrapper/dists/${distributionUrlNameMain-}/$(hash_
 
 exec_maven() {
   unset MVNW_VERBOSE MVNW_USERNAME MVNW_PASSWORD MVNW_REPOURL || :
-  exec "$MAVEN_HOME/bin/$MVN_CMD" "$@" || die "cannot exec $MAVEN_HOME/bin/$MVN_CMD"
+  # Changed for Skep: list the skipped tests last, which a Maven plug-in cannot do.
+  started=$(date +%s) status=0
+  "$MAVEN_HOME/bin/$MVN_CMD" "$@" || status=$?
+  PERL_BADLANG=0 "$(dirname "$0")/.mvn/test-report" skips "$started" || :
+  exit $status
 }
 
 if [ -d "$MAVEN_HOME" ]; then

@@ -322,6 +322,11 @@
       <artifactId>org.skep.volume.nfs</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.api</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 
   <build>

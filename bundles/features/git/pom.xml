@@ -34,6 +34,11 @@
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.api</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 
   <build>

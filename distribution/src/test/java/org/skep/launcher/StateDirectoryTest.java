@@ -1,5 +1,7 @@
 package org.skep.launcher;
 
+import static org.skep.api.testing.Requirement.ORDINARY_USER;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -47,8 +49,8 @@ class StateDirectoryTest {
     }
 
     @Test
+    @Requires(ORDINARY_USER)
     void reportsMissingPermission() throws Exception {
-        assumeFalse("root".equals(System.getProperty("user.name")), "root may write everywhere");
         Path locked = Files.createDirectory(
                 temp.resolve("locked"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("r-x------")));

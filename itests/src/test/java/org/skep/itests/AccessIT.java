@@ -1,5 +1,7 @@
 package org.skep.itests;
 
+import static org.skep.api.testing.Requirement.SSH;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.skep.itests.ProcessRunner.Result;
 
 /** The same policy at every entry point: action × role × shell, Docker API and dashboard. */
+@Requires(SSH)
 class AccessIT {
 
     private static final List<String> ROLES = List.of("viewer", "operator", "admin");
@@ -34,7 +37,6 @@ class AccessIT {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(ProcessRunner.run(List.of("sh", "-c", "command -v ssh")).status() == 0, "no ssh client here");
         node = new SkepNode(
                 Distribution.workDirectory("access").resolve("state"),
                 "--runtime",

@@ -1,5 +1,8 @@
 package org.skep.itests;
 
+import org.skep.api.testing.FreePort;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Tests the {@code compose} commands on one node with a Docker Engine. */
+@Requires(RUNNING_ENGINE)
 class ComposeIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -28,13 +32,12 @@ class ComposeIT {
     @TempDir
     Path parent;
 
-    private final int port = SkepNode.freePort();
+    private final int port = FreePort.next();
     private Path project;
     private SkepNode node;
 
     @BeforeEach
     void start() throws IOException {
-        assumeTrue(SkepNode.hasDockerEngine(), "skipped: no Docker Engine answers");
         project = Files.createDirectory(parent.resolve("skeptest"));
         node = new SkepNode(Distribution.workDirectory("compose").resolve("state"), "--runtime", "docker");
         node.start();

@@ -1,5 +1,8 @@
 package org.skep.itests;
 
+import static org.skep.api.testing.Requirement.SCRIPT;
+import static org.skep.api.testing.Requirement.ROOT;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -117,8 +120,8 @@ class DaemonIT {
     }
 
     @Test
+    @Requires(ROOT)
     void reportsUnwritableStateDirectoryInOneLine(@TempDir Path directory) {
-        assumeTrue("root".equals(System.getProperty("user.name")), "skipped: needs root to become another user");
         Path foreign = directory.resolve("state");
 
         Result result = ProcessRunner.run(List.of(
@@ -146,6 +149,7 @@ class DaemonIT {
     }
 
     @Test
+    @Requires(SCRIPT)
     void promptKeepsTypedInputAcrossDaemonRestart(@TempDir Path directory) throws Exception {
         node.start();
         Path screen = directory.resolve("screen");

@@ -1,5 +1,8 @@
 package org.skep.itests;
 
+import static org.skep.api.testing.Requirement.SSH;
+import static org.skep.api.testing.Requirement.CHROMIUM;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,6 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests the dashboard in a real browser against a single-node swarm. */
+@Requires({CHROMIUM, SSH})
 class DashboardIT {
 
     private static final String MARKUP = "<img src=x onerror=document.title=1>";
@@ -19,7 +23,6 @@ class DashboardIT {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(HeadlessBrowser.findExecutable().isPresent(), "Debian's package chromium is not installed");
         Path home = Distribution.workDirectory("dashboard");
         node = new SkepNode(home.resolve("state"), "--runtime", "process", "--ui-addr", "127.0.0.1:0");
         node.start();

@@ -1,5 +1,7 @@
 package org.skep.itests;
 
+import static org.skep.api.testing.Requirement.MOUNTS;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.itests.ProcessRunner.Result;
 
 /** When the disk is full, writes are rejected, reads still work, and no data is lost. */
+@Requires(MOUNTS)
 class DiskFullIT {
 
     private final Path disk = Distribution.workDirectory("disk");
@@ -23,7 +26,6 @@ class DiskFullIT {
 
     @BeforeEach
     void mount() {
-        assumeTrue("root".equals(System.getProperty("user.name")), "skipped: needs root to mount a small tmpfs");
         ProcessRunner.run(List.of("mount", "-t", "tmpfs", "-o", "size=96m", "skep-disk", disk.toString()))
                 .expectSuccess();
         node = new SkepNode(disk.resolve("state"), "--runtime", "process");

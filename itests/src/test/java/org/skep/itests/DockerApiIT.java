@@ -1,5 +1,7 @@
 package org.skep.itests;
 
+import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Uses the Docker CLI against a swarm with the process runtime, so no Docker Engine is involved. */
+@Requires(DOCKER_CLIENT)
 class DockerApiIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -51,7 +54,6 @@ class DockerApiIT {
 
     @BeforeAll
     static void start() {
-        assumeTrue(SkepNode.hasDockerClient(), "skipped: there is no docker client");
         node = SkepNode.started("docker-api");
         node.init();
     }

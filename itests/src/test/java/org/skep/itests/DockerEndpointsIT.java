@@ -1,5 +1,10 @@
 package org.skep.itests;
 
+import org.skep.api.testing.Program;
+import org.skep.api.testing.FreePort;
+import static org.skep.api.testing.Requirement.SSH;
+import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -16,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Uses the Docker CLI with each API endpoint of a node: the Unix socket, SSH and TLS. */
+@Requires({DOCKER_CLIENT, SSH})
 class DockerEndpointsIT {
 
     private static final String[] VERSION_COMMAND = {"version", "--format", "{{.Server.Platform.Name}}"};
@@ -27,10 +33,8 @@ class DockerEndpointsIT {
 
     @BeforeAll
     static void start() throws IOException {
-        assumeTrue(
-                ProcessRunner.run(List.of("sh", "-c", "command -v docker ssh")).status() == 0, "no docker CLI here");
-        home = Distribution.workDirectory("doors");
-        port = SkepNode.freePort();
+        home = Distribution.workDirectory("endpoints");
+        port = FreePort.next();
         node = new SkepNode(home.resolve("state"), "--runtime", "process", "--api-addr", "tcp://127.0.0.1:" + port);
         node.start();
         for (String user : List.of("alice", "bob")) {
@@ -80,9 +84,9 @@ class DockerEndpointsIT {
         Path bin = Files.createDirectory(home.resolve("bin"));
         Path ssh = Files.writeString(bin.resolve("ssh"), """
                 #!/bin/sh
-                exec /usr/bin/ssh -F none -i %s/$SKEP_TEST_KEY -o IdentitiesOnly=yes -o BatchMode=yes \
+                exec %s -F none -i %s/$SKEP_TEST_KEY -o IdentitiesOnly=yes -o BatchMode=yes \
                 -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR "$@"
-                """.formatted(home));
+                """.formatted(Program.pathOf("ssh"), home));
         assertThat(ssh.toFile().setExecutable(true)).isTrue();
 
         assertThat(docker(sshEnvironment("bob", bin), VERSION_COMMAND).expectSuccess())

@@ -1,5 +1,7 @@
 package org.skep.itests;
 
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -11,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Container requests from the Docker CLI are proxied to the Docker Engine of the connected node. */
+@Requires(RUNNING_ENGINE)
 class DockerEngineIT {
 
     private static final String NAME = "skep-it-" + ProcessHandle.current().pid();
@@ -19,7 +22,6 @@ class DockerEngineIT {
 
     @BeforeAll
     static void start() {
-        assumeTrue(SkepNode.hasDockerEngine(), "skipped: no Docker Engine answers");
         node = new SkepNode(Distribution.workDirectory("engine").resolve("state"), "--runtime", "docker");
         node.start();
     }

@@ -1,5 +1,10 @@
 package org.skep.itests;
 
+import static org.skep.api.testing.Requirement.SSH;
+import org.skep.api.testing.FreePort;
+import static org.skep.api.testing.Requirement.REGISTRY;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -18,6 +23,7 @@ import org.skep.itests.LocalRegistry.Password;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Tests services whose tasks are containers of the local Docker Engine. */
+@Requires(RUNNING_ENGINE)
 class DockerServicesIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -26,7 +32,6 @@ class DockerServicesIT {
 
     @BeforeEach
     void start() {
-        assumeTrue(SkepNode.hasDockerEngine(), "skipped: no Docker Engine answers");
         node = new SkepNode(Distribution.workDirectory("docker").resolve("state"), "--runtime", "docker");
         node.start();
         node.init();
@@ -44,7 +49,7 @@ class DockerServicesIT {
         assertThat(node.skep("info").expectSuccess()).containsIgnoringCase("docker");
         assertThat(node.skep("node", "inspect", "self").expectSuccess()).contains("\"docker\"");
 
-        int port = SkepNode.freePort();
+        int port = FreePort.next();
         node.skep("service", "create", "--name", "web", "--publish", "mode=host,target=80,published=" + port, "web:v1")
                 .expectSuccess();
         await("an HTTP response")
@@ -190,6 +195,7 @@ class DockerServicesIT {
     }
 
     @Test
+    @Requires(SSH)
     void networksIsolateServices() {
         node.skep("network", "create", "-d", "bridge", "b1").expectSuccess();
         node.skep("network", "create", "-d", "bridge", "b2").expectSuccess();
@@ -214,8 +220,8 @@ class DockerServicesIT {
     }
 
     @Test
+    @Requires(REGISTRY)
     void pullsFromRegistryWithAuthentication() throws IOException {
-        assumeTrue(LocalRegistry.isInstalled(), "skipped: needs a registry, Debian's package docker-registry");
         try (LocalRegistry registry = LocalRegistry.start(node.stateDir().resolveSibling("registry"), Password.FIRST)) {
             String first = registry.push("web:v1", Password.FIRST);
             String second = registry.push("web:v2", Password.FIRST);

@@ -1,5 +1,12 @@
 package org.skep.itests;
 
+import org.skep.api.testing.FreePort;
+import static org.skep.api.testing.Requirement.REGISTRY;
+import static org.skep.api.testing.Requirement.OPENSSL;
+import static org.skep.api.testing.Requirement.SSH;
+import static org.skep.api.testing.Requirement.GIT;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -26,6 +33,7 @@ import org.skep.git.testing.GitRepository;
 import org.skep.git.testing.GitSshServer;
 
 /** Deploys stacks from a real Git server into a single-node swarm. */
+@Requires({RUNNING_ENGINE, GIT, SSH, OPENSSL})
 class GitIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -49,8 +57,7 @@ class GitIT {
 
     @BeforeAll
     static void start() {
-        assumeTrue(SkepNode.hasDockerEngine(), "skipped: no Docker Engine answers");
-        dashboardPort = SkepNode.freePort();
+        dashboardPort = FreePort.next();
         node = new SkepNode(
                 Distribution.workDirectory("git").resolve("state"),
                 "--runtime",
@@ -178,8 +185,8 @@ class GitIT {
     }
 
     @Test
+    @Requires(REGISTRY)
     void aSyncKeepsTheNewDigestOfAFollowedTag() throws Exception {
-        assumeTrue(LocalRegistry.isInstalled(), "Debian's package docker-registry is not installed");
         GitRepository repository = new GitRepository(directory.resolve("site"));
         LocalRegistry.Password password = LocalRegistry.Password.FIRST;
         try (GitSshServer server = new GitSshServer(repository, "127.0.0.1", directory);

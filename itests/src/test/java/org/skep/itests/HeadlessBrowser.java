@@ -43,17 +43,9 @@ final class HeadlessBrowser implements AutoCloseable {
     private final List<String> errors = new CopyOnWriteArrayList<>();
     private int lastCallId;
 
-    /** Returns the path of Chromium, if it is installed. */
-    static Optional<Path> findExecutable() {
-        return Stream.of(System.getenv("PATH").split(":"))
-                .map(directory -> Path.of(directory, "chromium"))
-                .filter(Files::isExecutable)
-                .findFirst();
-    }
-
     HeadlessBrowser(Path profile) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
-                findExecutable().orElseThrow().toString(),
+                "chromium",
                 "--headless",
                 "--disable-gpu",
                 "--disable-quic",

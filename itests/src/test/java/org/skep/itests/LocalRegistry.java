@@ -1,5 +1,6 @@
 package org.skep.itests;
 
+import org.skep.api.testing.FreePort;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -41,15 +42,11 @@ final class LocalRegistry implements AutoCloseable {
             """;
 
     private final Path directory;
-    private final int port = SkepNode.freePort();
+    private final int port = FreePort.next();
     private Process process;
 
     private LocalRegistry(Path directory) {
         this.directory = directory;
-    }
-
-    static boolean isInstalled() {
-        return Files.isExecutable(Path.of("/usr/bin/docker-registry"));
     }
 
     static LocalRegistry start(Path directory, Password password) throws IOException {
@@ -66,7 +63,7 @@ final class LocalRegistry implements AutoCloseable {
         Path configuration = Files.writeString(
                 Files.createDirectories(directory).resolve("config.yml"), CONFIGURATION.formatted(directory, port));
         Files.writeString(directory.resolve("users"), "alice:" + password.hash + "\n");
-        process = new ProcessBuilder("/usr/bin/docker-registry", "serve", configuration.toString())
+        process = new ProcessBuilder("docker-registry", "serve", configuration.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile())
                 .start();

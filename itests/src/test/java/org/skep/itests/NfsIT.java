@@ -1,5 +1,11 @@
 package org.skep.itests;
 
+import static org.skep.api.testing.Requirement.USER_MODE_LINUX;
+import static org.skep.api.testing.Requirement.NFS;
+import static org.skep.api.testing.Requirement.IPROUTE;
+import static org.skep.api.testing.Requirement.TUN_DEVICE;
+import static org.skep.api.testing.Requirement.MOUNTS;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -17,9 +23,8 @@ import org.skep.itests.ProcessRunner.Result;
  * Tests a service with a real NFS mount. The machine's kernel may lack NFS support, so the node runs in a guest (see
  * {@code plugins-volume-nfs/src/test/guest/run}) and the server runs outside.
  */
+@Requires({MOUNTS, TUN_DEVICE, IPROUTE, NFS, USER_MODE_LINUX})
 class NfsIT {
-
-    private static final int SKIPPED_STATUS = 77;
 
     @Test
     void serviceStoresDataOnNfsServer() throws IOException {
@@ -34,10 +39,6 @@ class NfsIT {
                 new byte[0],
                 Map.of(),
                 Duration.ofMinutes(5));
-        if (guest.status() == SKIPPED_STATUS) {
-            System.out.println(guest.err().strip());
-        }
-        assumeTrue(guest.status() != SKIPPED_STATUS, guest.err());
 
         String guestResult = guest.expectSuccess();
         assertThat(scratch.resolve("export/x")).content().startsWith("hello from ");

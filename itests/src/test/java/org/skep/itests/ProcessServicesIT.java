@@ -1,5 +1,8 @@
 package org.skep.itests;
 
+import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
+import org.skep.api.testing.Requires;
+import org.skep.api.testing.FreePort;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -111,13 +114,13 @@ class ProcessServicesIT {
                 .contains("exitCode=7", "user=local");
         assertThat(Files.readString(node.stateDir().resolve("log/audit.log")))
                 .contains("\"event\":\"exec-start\"", "\"result\":7");
-
-        if (SkepNode.hasDockerClient()) {
-            dockerCliAccessesProcessTasks();
-        }
     }
 
-    private void dockerCliAccessesProcessTasks() {
+    @Test
+    @Requires(DOCKER_CLIENT)
+    void dockerCliAccessesProcessTasks() {
+        node.skep("service", "create", "--name", "web", "--env", "COLOUR=blue", "any", "sleep", "1000").expectSuccess();
+
         Result said = node.docker("exec", "web.1", "sh", "-c", "echo $COLOUR; echo oh >&2; exit 7");
         assertThat(said.expect(7).out()).isEqualTo("blue\n");
         assertThat(said.err()).isEqualTo("oh\n");
@@ -239,7 +242,7 @@ class ProcessServicesIT {
 
     @Test
     void publishedPortsReachTheTask() throws Exception {
-        int port = SkepNode.freePort();
+        int port = FreePort.next();
         node.skep(
                         "service",
                         "create",

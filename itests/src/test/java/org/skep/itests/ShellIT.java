@@ -1,5 +1,9 @@
 package org.skep.itests;
 
+import org.skep.api.testing.FreePort;
+import static org.skep.api.testing.Requirement.SSH;
+import static org.skep.api.testing.Requirement.SCRIPT;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -43,6 +47,7 @@ class ShellIT {
     }
 
     @Test
+    @Requires(SSH)
     void sshCommandHasSeparateStdoutStderrAndStatus() {
         Result good = node.ssh("node", "ls");
         assertThat(good.expectSuccess()).contains("HOSTNAME", "Leader");
@@ -59,6 +64,7 @@ class ShellIT {
     }
 
     @Test
+    @Requires(SSH)
     void standardInputReachesCommandsThatReadIt() {
         Path key = node.stateDir().resolve("ssh/client_key");
 
@@ -78,11 +84,13 @@ class ShellIT {
         "echo b; echo a, 2",
         "echo a && echo b, 2"
     })
+    @Requires(SSH)
     void linesHaveTheShapesPeopleKnow(String line, int lines) {
         assertThat(node.ssh(line).expect(0).lines()).hasSize(lines);
     }
 
     @Test
+    @Requires(SSH)
     void failureStopsCommandChain() {
         Result chain = node.ssh("service inspect nosuch && echo never");
 
@@ -98,6 +106,7 @@ class ShellIT {
         "service create --replica 2 x y, --replicas",
         "docker ps, service ps"
     })
+    @Requires(SSH)
     void unknownWordsSuggestTheNearest(String line, String suggestion) {
         Result result = node.ssh(line);
 
@@ -130,6 +139,7 @@ class ShellIT {
     }
 
     @Test
+    @Requires(SSH)
     void promptWorksOverSsh() throws Exception {
         String screen = typeAtPrompt("docker node ls \\\n--format '{{.Status}}'\nexit\n");
 
@@ -137,6 +147,7 @@ class ShellIT {
     }
 
     @Test
+    @Requires(SSH)
     void viewerCanReadButNotWrite() throws Exception {
         Path key = newKey();
         node.skepWithInput(
@@ -161,6 +172,7 @@ class ShellIT {
     }
 
     @Test
+    @Requires(SSH)
     void rejectsUnauthenticatedClients() throws Exception {
         assertThat(node.sshAs("root", newKey(), "", "node", "ls").status()).isEqualTo(255);
 
@@ -170,8 +182,9 @@ class ShellIT {
     }
 
     @Test
+    @Requires(SSH)
     void rejectsSshForwarding() throws Exception {
-        int port = SkepNode.freePort();
+        int port = FreePort.next();
         List<String> forward = node.sshCommand(
                 "local",
                 node.stateDir().resolve("ssh/client_key"),
@@ -185,6 +198,7 @@ class ShellIT {
     }
 
     @Test
+    @Requires(SSH)
     void auditsEveryCommand() throws Exception {
         node.ssh("volume", "create", "audited").expectSuccess();
 
@@ -203,7 +217,7 @@ class ShellIT {
         Process create = new ProcessBuilder(command).redirectError(err.toFile()).start();
         await("progress").atMost(TIMEOUT).until(() -> Files.readString(err).contains("no suitable node"));
 
-        ProcessRunner.run(List.of("kill", "-INT", Long.toString(create.pid()))).expectSuccess();
+        ProcessRunner.run(List.of("sh", "-c", "kill -INT " + create.pid())).expectSuccess();
 
         assertThat(create.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(create.exitValue()).isEqualTo(1);
@@ -248,6 +262,7 @@ class ShellIT {
     }
 
     @Test
+    @Requires(SCRIPT)
     void clientRunsAsBackgroundJobOfTerminal() throws IOException {
         Path out = directory.resolve("out");
         String shell = "bash --norc -ic '" + skep("node", "ls", "-q") + " > " + out + " & wait'";
@@ -262,6 +277,7 @@ class ShellIT {
     }
 
     @Test
+    @Requires(SSH)
     void completionMenuPreservesCommandLine() throws Exception {
         // The second Tab opens the menu at its first entry, and the first Return selects that entry.
         String screen = typeAtPrompt("node inspect self --\t\t\n '{{.Description.Hostname}}=found'\nexit\n");
@@ -270,6 +286,7 @@ class ShellIT {
     }
 
     @Test
+    @Requires(SSH)
     void ignoresEmptyLine() {
         assertThat(node.skep("").expect(0).out()).isEmpty();
         assertThat(node.ssh("node ls --format {{.Status}}\\t{{.Self}}")

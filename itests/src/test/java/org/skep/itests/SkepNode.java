@@ -1,5 +1,6 @@
 package org.skep.itests;
 
+import org.skep.api.testing.FreePort;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,11 +24,6 @@ final class SkepNode implements AutoCloseable {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
-    /** Below the ephemeral port range, so that outgoing connections cannot take a port while a daemon restarts. */
-    private static final int FIRST_PORT = 20_000;
-
-    private static final int PORT_COUNT = 10_000;
-
     /** A proxy that cannot exist keeps the daemon from reaching a public CA. Loopback addresses bypass the proxy. */
     private static final String NO_INTERNET = "-Dhttps.proxyHost=no-internet.invalid";
 
@@ -43,7 +39,7 @@ final class SkepNode implements AutoCloseable {
         this.distribution = Distribution.unpack();
         this.stateDir = stateDir;
         this.options = List.of(options);
-        this.sshPort = freePort();
+        this.sshPort = FreePort.next();
     }
 
     /** A running node with the process runtime that is not in a swarm yet. */
@@ -53,22 +49,9 @@ final class SkepNode implements AutoCloseable {
         return node;
     }
 
-    /** Returns a free port whose successor is also free, because a manager uses both. */
-    static int freePort() {
-        while (true) {
-            int first = FIRST_PORT + 2 * ThreadLocalRandom.current().nextInt(PORT_COUNT / 2);
-            try (ServerSocket one = new ServerSocket(first);
-                    ServerSocket two = new ServerSocket(first + 1)) {
-                return one.getLocalPort();
-            } catch (IOException taken) {
-                // The next attempt uses different ports.
-            }
-        }
-    }
-
     /** Initializes a swarm on free ports. */
     void init() {
-        String address = "127.0.0.1:" + freePort();
+        String address = "127.0.0.1:" + FreePort.next();
         skep("swarm", "init", "--listen-addr", address, "--advertise-addr", address)
                 .expectSuccess();
     }
@@ -141,22 +124,6 @@ final class SkepNode implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(distribution.skep(), "--state-dir", stateDir.toString()));
         command.addAll(Arrays.asList(arguments));
         return command;
-    }
-
-    static boolean hasDockerClient() {
-        return succeeds("docker", "--version");
-    }
-
-    static boolean hasDockerEngine() {
-        return succeeds("docker", "version");
-    }
-
-    private static boolean succeeds(String... command) {
-        try {
-            return ProcessRunner.run(List.of(command)).status() == 0;
-        } catch (IllegalStateException none) {
-            return false;
-        }
     }
 
     /** Runs the Docker CLI against this node. */

@@ -1,5 +1,9 @@
 package org.skep.itests;
 
+import static org.skep.api.testing.Requirement.SSH;
+import static org.skep.api.testing.Requirement.GIT;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -34,6 +38,7 @@ import org.skep.itests.ProcessRunner.Result;
  * for the stack {@code mine}, and must treat the stack {@code vault} like a stack that does not exist.
  */
 @Timeout(120)
+@Requires({RUNNING_ENGINE, GIT, SSH})
 class StackScopeIT {
 
     private static final String LIMITED = "you are limited to the stacks mine*";
@@ -71,7 +76,6 @@ class StackScopeIT {
 
     @BeforeAll
     static void start() throws IOException {
-        assumeTrue(SkepNode.hasDockerEngine(), "skipped: no Docker Engine answers");
         node = new SkepNode(
                 Distribution.workDirectory("scope").resolve("state"),
                 "--runtime",

@@ -1,5 +1,6 @@
 package org.skep.itests;
 
+import org.skep.api.testing.FreePort;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -76,7 +77,7 @@ public class WiringIT {
     @Test
     @Order(3)
     public void initActivatesManagerComponents(BundleContext context) throws Exception {
-        int port = SkepNode.freePort();
+        int port = FreePort.next();
         Swarm.Addresses loopback =
                 new Swarm.Addresses(Optional.of("127.0.0.1"), Optional.of("127.0.0.1:" + port), Optional.empty());
 

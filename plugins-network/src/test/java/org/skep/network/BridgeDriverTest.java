@@ -1,5 +1,7 @@
 package org.skep.network;
 
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,9 +34,7 @@ import org.skep.api.testing.NetworkDriverContract;
 import org.skep.runtime.docker.DockerRuntime;
 import org.skep.runtime.docker.client.EngineClient;
 
-@EnabledIf(
-        value = "engineIsReady",
-        disabledReason = "needs a Docker Engine (.ci/docker-engine) with images (.ci/images)")
+@Requires(RUNNING_ENGINE)
 class BridgeDriverTest extends NetworkDriverContract {
 
     private static final NodeConfig CONFIG = new NodeConfig(
@@ -71,16 +71,6 @@ class BridgeDriverTest extends NetworkDriverContract {
     @Override
     protected NetworkDescription network() {
         return network("b");
-    }
-
-    static boolean engineIsReady() {
-        try {
-            RUNTIME.info();
-            CLIENT.inspectImageCmd("alpine:latest").exec();
-            return true;
-        } catch (SkepException | DockerException e) {
-            return false;
-        }
     }
 
     @AfterEach

@@ -1,5 +1,7 @@
 package org.skep.itests.cluster;
 
+import static org.skep.api.testing.Requirement.OPENSSL;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -19,6 +21,7 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Managers reject invalid join requests and unauthorized clients. */
+@Requires(OPENSSL)
 class AdmissionIT {
 
     private static final int MANAGER_PORT = 2377;

@@ -1,5 +1,9 @@
 package org.skep.itests.cluster;
 
+import org.skep.api.testing.Program;
+import static org.skep.api.testing.Requirement.DPKG;
+import static org.skep.api.testing.Requirement.SSHD;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -24,11 +28,8 @@ import org.skep.itests.hosts.VirtualHosts;
  * then lost permanently and another host replaces it from a backup, while the tasks keep running. Finally the first
  * host is wiped.
  */
+@Requires({SSHD, DPKG})
 class CreatedNodeIT {
-
-    private static final Path SSHD = Path.of("/usr/sbin/sshd");
-
-    private static final Path DPKG = Path.of("/usr/bin/dpkg");
 
     /** Mounts overlays, so that the host sees the machine's files but its own changes stay private. */
     private static final String PRIVATE_OVERLAY_SCRIPT = """
@@ -83,7 +84,7 @@ class CreatedNodeIT {
                 .expectSuccess();
         String options = "%s -D -f /dev/null -h %s -h %s -o ListenAddress=%s -o AuthorizedKeysFile=%s -o StrictModes=no"
                         .formatted(
-                                SSHD,
+                                Program.pathOf("sshd"),
                                 keys.resolve("other"),
                                 keys.resolve("host"),
                                 host.address(),
@@ -99,7 +100,6 @@ class CreatedNodeIT {
 
     @Test
     void provisionsNodesOverSshAndRestoresLostManager() throws IOException {
-        assumeTrue(Files.exists(SSHD) && Files.exists(DPKG), "skipped: needs dpkg, and Debian's openssh-server");
         VirtualHost host = hosts.get(2);
         VirtualHost other = hosts.get(3);
         // The SSH server offers its ECDSA host key after its other keys.

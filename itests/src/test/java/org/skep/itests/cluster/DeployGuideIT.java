@@ -1,5 +1,13 @@
 package org.skep.itests.cluster;
 
+import static org.skep.api.testing.Requirement.PSYCOPG;
+import static org.skep.api.testing.Requirement.POSTGRESQL;
+import static org.skep.api.testing.Requirement.SSHD;
+import static org.skep.api.testing.Requirement.GIT;
+import static org.skep.api.testing.Requirement.RESTIC;
+import static org.skep.api.testing.Requirement.HAPROXY;
+import static org.skep.api.testing.Requirement.BUILDX;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
@@ -27,6 +35,7 @@ import org.skep.itests.hosts.VirtualHosts;
  * Runs the commands of {@code docs/guides/deploy-an-app.md} on two hosts. The section "Use your own domain" is left
  * out, because its commands contact a public CA.
  */
+@Requires({BUILDX, HAPROXY, RESTIC, GIT, SSHD, POSTGRESQL, PSYCOPG})
 class DeployGuideIT {
 
     @RegisterExtension

@@ -1,5 +1,9 @@
 package org.skep.itests.cluster;
 
+import static org.skep.api.testing.Requirement.HAPROXY;
+import static org.skep.api.testing.Requirement.TUN_DEVICE;
+import static org.skep.api.testing.Requirement.WIREGUARD;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -17,6 +21,7 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Traffic between tasks on an encrypted network cannot be read in transit. */
+@Requires({WIREGUARD, TUN_DEVICE, HAPROXY})
 class EncryptedNetworksIT {
 
     @RegisterExtension

@@ -1,5 +1,8 @@
 package org.skep.itests.cluster;
 
+import static org.skep.api.testing.Requirement.FAKETIME;
+import static org.skep.api.testing.Requirement.OPENSSL;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -12,6 +15,7 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests a worker that was offline until its certificate expired. */
+@Requires({OPENSSL, FAKETIME})
 class ExpiryIT {
 
     @RegisterExtension

@@ -1,5 +1,9 @@
 package org.skep.itests.cluster;
 
+import static org.skep.api.testing.Requirement.SKOPEO;
+import static org.skep.api.testing.Requirement.REGISTRY;
+import static org.skep.api.testing.Requirement.BUILDX;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
@@ -28,6 +32,7 @@ import org.skep.itests.hosts.VirtualHosts;
  * and the worker's engine uses the classic store.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Requires({BUILDX, REGISTRY, SKOPEO})
 class ImagesIT {
     private static final String COMPOSE_FILE = """
             services:
@@ -235,11 +240,6 @@ class ImagesIT {
     @Test
     @Order(4)
     void respondsToOtherClientsLikeDockerRegistry() throws IOException {
-        assumeTrue(
-                manager.run("sh", "-c", "command -v skopeo && command -v docker-registry")
-                                .status()
-                        == 0,
-                "skipped: needs skopeo and docker-registry");
         Path home = manager.home();
         Files.writeString(
                 home.resolve("registry.yml"),

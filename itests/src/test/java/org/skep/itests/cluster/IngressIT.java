@@ -1,5 +1,9 @@
 package org.skep.itests.cluster;
 
+import static org.skep.api.testing.Requirement.OPENSSL;
+import static org.skep.api.testing.Requirement.PEBBLE;
+import static org.skep.api.testing.Requirement.HAPROXY;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 import static org.skep.itests.cluster.support.SwarmFixture.table;
@@ -26,6 +30,7 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests HTTP routes with HAProxy, containers on two hosts, and a certificate from Pebble. */
+@Requires({HAPROXY, PEBBLE, OPENSSL})
 class IngressIT {
 
     @RegisterExtension

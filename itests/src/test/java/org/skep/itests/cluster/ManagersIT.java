@@ -1,5 +1,10 @@
 package org.skep.itests.cluster;
 
+import static org.skep.api.testing.Requirement.IPTABLES;
+import static org.skep.api.testing.Requirement.TUN_DEVICE;
+import static org.skep.api.testing.Requirement.FAKETIME;
+import static org.skep.api.testing.Requirement.STRACE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -114,6 +119,7 @@ class ManagersIT {
     }
 
     @Test
+    @Requires(IPTABLES)
     void followerPartitionedOnlyFromLeaderKeepsTasks() {
         swarm.skep("service create --name near --replicas 6 any sleep 90004");
         Set<String> before = swarm.awaitRunning("near", 6);
@@ -197,6 +203,7 @@ class ManagersIT {
     }
 
     @Test
+    @Requires(STRACE)
     void slowFollowerDiskDoesNotSlowCommits() {
         VirtualHost slow = swarm.followers().get(0);
         slow.skepd().stop();
@@ -218,6 +225,7 @@ class ManagersIT {
     }
 
     @Test
+    @Requires(FAKETIME)
     void toleratesOneHourClockSkew() {
         swarm.skep("service create --name timely --replicas 3 any sleep 90002");
         Set<String> before = swarm.awaitRunning("timely", 3);
@@ -242,6 +250,7 @@ class ManagersIT {
     }
 
     @Test
+    @Requires(TUN_DEVICE)
     void networkLatencyCausesNoElection() {
         VirtualHost delayed = swarm.followers().get(0);
         long term = SwarmFixture.swarmStatus(swarm.leader()).required("Term").asLong();

@@ -1,5 +1,7 @@
 package org.skep.itests.cluster;
 
+import static org.skep.api.testing.Requirement.POSTGRESQL;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.itests.cluster.support.MigratingStack.docker;
@@ -18,6 +20,7 @@ import org.skep.itests.hosts.VirtualHosts;
  * Moves a Docker swarm of three hosts to Skep, back, and to Skep for good, while a client writes to PostgreSQL. The
  * hosts use the engine on the {@code PATH}.
  */
+@Requires(POSTGRESQL)
 class MigrationIT {
     @RegisterExtension
     static final VirtualHosts hosts = VirtualHosts.of(3).withEngines();
@@ -26,7 +29,6 @@ class MigrationIT {
 
     @Test
     void migratesThereBackAndThereAgainWithoutLosingRows() throws IOException {
-        assumeTrue(MovingDatabase.isInstalled(), "skipped: needs PostgreSQL");
         try (MigratingStack stack = new MigratingStack(hosts, "worker")) {
             stack.allowDatabaseOnAllHosts();
             // The command omits the notice if the engine responds slowly.

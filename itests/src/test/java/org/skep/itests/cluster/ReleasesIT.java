@@ -1,5 +1,7 @@
 package org.skep.itests.cluster;
 
+import static org.skep.api.testing.Requirement.HAPROXY;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 import static org.skep.itests.cluster.support.SwarmFixture.table;
@@ -18,6 +20,7 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Releases a stack with canaries on three managers, under load. */
+@Requires(HAPROXY)
 class ReleasesIT {
     @RegisterExtension
     static final VirtualHosts hosts = VirtualHosts.of(3).withEngines();

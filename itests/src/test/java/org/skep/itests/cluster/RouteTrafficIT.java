@@ -1,5 +1,7 @@
 package org.skep.itests.cluster;
 
+import static org.skep.api.testing.Requirement.HAPROXY;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 import static org.skep.itests.cluster.support.SwarmFixture.table;
@@ -15,6 +17,7 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Follows a bad release through the counts, the access log and the history, and then loses the leader. */
+@Requires(HAPROXY)
 class RouteTrafficIT {
 
     @RegisterExtension

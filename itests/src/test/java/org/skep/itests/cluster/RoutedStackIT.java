@@ -1,5 +1,7 @@
 package org.skep.itests.cluster;
 
+import static org.skep.api.testing.Requirement.OLD_ENGINES;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -106,8 +108,8 @@ class RoutedStackIT {
     }
 
     @Test
+    @Requires(OLD_ENGINES)
     void oldEnginesRunTheSameTasks() {
-        assumeFalse(HostEngine.oldVersions().isEmpty(), "skipped: SKEP_OLD_ENGINES names no engines");
         for (VirtualHost host : hosts.all().subList(3, hosts.all().size())) {
             assertThat(host.engine().majorVersion()).isLessThan(28);
             String task = TaskContainer.on(swarm, "shop_web", host).name();

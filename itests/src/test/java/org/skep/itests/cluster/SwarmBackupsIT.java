@@ -1,5 +1,7 @@
 package org.skep.itests.cluster;
 
+import static org.skep.api.testing.Requirement.RESTIC;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -18,6 +20,7 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Backups of a whole swarm with failures, retention, the restore of a stack, a rehearsal and a returning host. */
+@Requires(RESTIC)
 class SwarmBackupsIT {
 
     @RegisterExtension

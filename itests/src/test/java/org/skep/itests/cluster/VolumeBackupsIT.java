@@ -1,5 +1,10 @@
 package org.skep.itests.cluster;
 
+import org.skep.api.testing.Program;
+import static org.skep.api.testing.Requirement.SSHD;
+import static org.skep.api.testing.Requirement.SEAWEEDFS;
+import static org.skep.api.testing.Requirement.RESTIC;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -18,6 +23,7 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Backs up an engine volume to S3, SFTP and a directory, loses the volume's host, and restores the volume. */
+@Requires({RESTIC, SEAWEEDFS, SSHD})
 class VolumeBackupsIT {
 
     @RegisterExtension
@@ -109,7 +115,7 @@ class VolumeBackupsIT {
                         "StrictModes no",
                         "PidFile none",
                         "Subsystem sftp internal-sftp"));
-        BackgroundProcess sshd = startServer("sshd", "mkdir -p /run/sshd; exec /usr/sbin/sshd -D -e -f " + config);
+        BackgroundProcess sshd = startServer("sshd", "mkdir -p /run/sshd; exec " + Program.pathOf("sshd") + " -D -e -f " + config);
         try (sshd) {
             SwarmFixture.eventually(
                     "the SFTP server is ready",

@@ -1,5 +1,10 @@
 package org.skep.itests.cluster;
 
+import org.skep.api.testing.Program;
+import static org.skep.api.testing.Requirement.ATTR;
+import static org.skep.api.testing.Requirement.RSYNC;
+import static org.skep.api.testing.Requirement.POSTGRESQL;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
@@ -22,6 +27,7 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests that tasks get their data, with the engine's volumes on one manager and two workers. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Requires({RSYNC, ATTR})
 class VolumesIT {
     /** A volume plug-in of the engine with one volume, "shelved". */
     private static final String PLUGIN = """
@@ -165,7 +171,7 @@ class VolumesIT {
         inVolume(first, "stuck", "echo rows >/d/f");
         swarm.skep("service create -q --name app --constraint node.role==worker --mount src=stuck,dst=/d" + IDLE);
         Set<String> tasks = swarm.runningTasks("app");
-        second.run("mount", "--bind", "/bin/false", "/usr/bin/rsync").expectSuccess();
+        second.run("mount", "--bind", "/bin/false", Program.pathOf("rsync")).expectSuccess();
         try {
             assertThat(manager.skep("node drain --wait host2").expect(1).err())
                     .contains("volume stuck cannot move", "rsync", "--force");
@@ -181,7 +187,7 @@ class VolumesIT {
                     .contains("still has data of volume stuck");
             assertThat(swarm.runningTasks("app")).isEmpty();
         } finally {
-            second.run("umount", "--lazy", "/usr/bin/rsync").expectSuccess();
+            second.run("umount", "--lazy", Program.pathOf("rsync")).expectSuccess();
         }
         try {
             swarm.skep("node drain --wait host2");
@@ -234,8 +240,8 @@ class VolumesIT {
     /** Runs last, because a reboot ends the plug-in. */
     @Test
     @Order(Integer.MAX_VALUE)
+    @Requires(POSTGRESQL)
     void databaseKeepsItsRowsWhenMovesFail() throws IOException {
-        assumeTrue(MovingDatabase.isInstalled(), "skipped: needs PostgreSQL");
         try (MovingDatabase database = new MovingDatabase(hosts, swarm)) {
             VirtualHost source = database.host();
             VirtualHost destination = database.otherHost();

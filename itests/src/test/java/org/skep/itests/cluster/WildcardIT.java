@@ -1,5 +1,10 @@
 package org.skep.itests.cluster;
 
+import static org.skep.api.testing.Requirement.KNOT;
+import static org.skep.api.testing.Requirement.OPENSSL;
+import static org.skep.api.testing.Requirement.PEBBLE;
+import static org.skep.api.testing.Requirement.HAPROXY;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 import static org.skep.itests.cluster.support.SwarmFixture.table;
@@ -17,6 +22,7 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Obtains a wildcard certificate from Pebble, with dynamic updates to Knot. */
+@Requires({HAPROXY, PEBBLE, OPENSSL, KNOT})
 class WildcardIT {
 
     @RegisterExtension

@@ -1,5 +1,7 @@
 package org.skep.itests.differential;
 
+import static org.skep.api.testing.Requirement.DOCKERD_28;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -16,6 +18,7 @@ import org.skep.itests.peer.SwarmMode;
  * Skep and swarm mode produce the same output for the same commands, except for the differences in
  * {@link KnownDifferences}.
  */
+@Requires(DOCKERD_28)
 class DifferentialIT {
 
     @RegisterExtension

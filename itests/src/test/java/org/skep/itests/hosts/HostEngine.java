@@ -31,15 +31,6 @@ public final class HostEngine {
         this.cgroup = cgroup + "/" + host.name();
     }
 
-    public static boolean isInstalled() {
-        return ProcessRunner.run(List.of(
-                                "sh",
-                                "-c",
-                                "for tool in docker dockerd iptables busybox; do command -v $tool || exit 1; done"))
-                        .status()
-                == 0;
-    }
-
     /** Returns a colon-separated search path for each older engine on the machine. */
     public static List<String> oldVersions() {
         return Stream.of(System.getenv().getOrDefault("SKEP_OLD_ENGINES", "").split(","))

@@ -1,5 +1,9 @@
 package org.skep.itests.hosts;
 
+import static org.skep.api.testing.Requirement.TUN_DEVICE;
+import static org.skep.api.testing.Requirement.FAKETIME;
+import static org.skep.api.testing.Requirement.STRACE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -81,6 +85,7 @@ class HostsIT {
     }
 
     @Test
+    @Requires(TUN_DEVICE)
     void delaysAllPackets() {
         two.delay(Duration.ofMillis(200));
         one.run("busybox", "ping", "-c", "1", two.address());
@@ -134,6 +139,7 @@ class HostsIT {
     }
 
     @Test
+    @Requires({STRACE, FAKETIME})
     void slowsDiskAndSkewsClockOfSkepd() {
         two.skepd()
                 .setClockOffset(Duration.ofHours(1))

@@ -1,5 +1,21 @@
 package org.skep.itests.hosts;
 
+import static org.skep.api.testing.Requirement.E2FSPROGS;
+import static org.skep.api.testing.Requirement.CONNTRACK;
+import static org.skep.api.testing.Requirement.NFTABLES;
+import static org.skep.api.testing.Requirement.IPTABLES;
+import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
+import static org.skep.api.testing.Requirement.DOCKERD;
+import static org.skep.api.testing.Requirement.DOCKERD_28;
+import static org.skep.api.testing.Requirement.BUSYBOX;
+import static org.skep.api.testing.Requirement.CURL;
+import static org.skep.api.testing.Requirement.SSH;
+import static org.skep.api.testing.Requirement.PROCPS;
+import static org.skep.api.testing.Requirement.IPROUTE;
+import static org.skep.api.testing.Requirement.MOUNTS;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
+import org.skep.api.testing.Requirement;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -29,10 +45,10 @@ import org.skep.itests.ProcessRunner.Result;
  *
  * <p>The hosts are powered on before the first test, and Skep is not running on them. No process, namespace or mount
  * remains after the tests. If a test fails, the hosts' logs from that test are printed and their files stay in
- * {@code target/work}. The tests are skipped unless they run as root.
+ * {@code target/work}. The tests are skipped without root or the hosts' programs.
  */
 public final class VirtualHosts
-        implements BeforeAllCallback,
+        implements ExecutionCondition, BeforeAllCallback,
                 BeforeEachCallback,
                 AfterAllCallback,
                 TestExecutionExceptionHandler,
@@ -88,12 +104,22 @@ public final class VirtualHosts
     }
 
     @Override
+    public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+        if (context.getTestMethod().isPresent()) {
+            return ConditionEvaluationResult.enabled("the class has checked the requirements");
+        }
+        List<Requirement> required = new ArrayList<>(List.of(MOUNTS, IPROUTE, PROCPS, SSH, CURL, BUSYBOX));
+        if (enginesEnabled) {
+            required.addAll(List.of(containerdHosts > 0 ? DOCKERD_28 : DOCKERD, DOCKER_CLIENT, IPTABLES, NFTABLES, CONNTRACK));
+        }
+        if (diskMebibytes > 0) {
+            required.add(E2FSPROGS);
+        }
+        return Requirement.evaluate(required.toArray(Requirement[]::new));
+    }
+
+    @Override
     public void beforeAll(ExtensionContext context) {
-        boolean root = "root".equals(System.getProperty("user.name"));
-        assumeTrue(root, "skipped: needs root to make hosts out of namespaces");
-        assumeTrue(
-                !enginesEnabled || HostEngine.isInstalled(),
-                "skipped: needs docker, dockerd, iptables and a static busybox");
         start(context.getRequiredTestClass().getSimpleName());
     }
 

@@ -1,5 +1,11 @@
 package org.skep.volume.nfs;
 
+import static org.skep.api.testing.Requirement.USER_MODE_LINUX;
+import static org.skep.api.testing.Requirement.NFS;
+import static org.skep.api.testing.Requirement.IPROUTE;
+import static org.skep.api.testing.Requirement.TUN_DEVICE;
+import static org.skep.api.testing.Requirement.MOUNTS;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -11,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the driver against a real kernel and NFS server, in a dedicated guest. See {@code src/test/guest/run}. */
+@Requires({MOUNTS, TUN_DEVICE, IPROUTE, NFS, USER_MODE_LINUX})
 class RealMountIT {
 
-    private static final int SKIPPED = 77;
     private static final long LIMIT_SECONDS = 300;
 
     @TempDir
@@ -45,7 +51,6 @@ class RealMountIT {
             guest.waitFor(60, TimeUnit.SECONDS);
         }
         String guestOutput = Files.readString(output, StandardCharsets.UTF_8);
-        assumeTrue(guest.exitValue() != SKIPPED, guestOutput.strip());
         assertThat(guest.exitValue()).as(guestOutput).isZero();
         assertThat(guestOutput).contains("all guest checks passed");
         assertThat(export.resolve("from-guest")).hasContent("hello server");

@@ -1,5 +1,7 @@
 package org.skep.agent;
 
+import static org.skep.api.testing.Requirement.ROOT;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.api.testing.Eventually.eventually;
@@ -217,8 +219,8 @@ class WorkerSecretsTest extends WorkerTestBase {
     }
 
     @Test
+    @Requires(ROOT)
     void mapsFileOwnersThroughRuntime() throws Exception {
-        assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "only root can give files away");
         drivers.setRuntime(new FakeNodeRuntime(new RemappingDriver(new FakeRuntimeDriver(host))));
         manager.assign(taskWith("t1", secret("s1", "db", 0400)));
         await("t1", TaskState.RUNNING);
@@ -228,8 +230,8 @@ class WorkerSecretsTest extends WorkerTestBase {
     }
 
     @Test
+    @Requires(ROOT)
     void mapsOwnerOfEmptyVolumes() throws Exception {
-        assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "only root can give files away");
         drivers.setRuntime(new FakeNodeRuntime(new RemappingDriver(new FakeRuntimeDriver(host))));
         drivers.addVolumeDriver(nfs, Map.of("skep.driver", "nfs"));
         nfs.root = memory;
@@ -246,8 +248,8 @@ class WorkerSecretsTest extends WorkerTestBase {
     }
 
     @Test
+    @Requires(ROOT)
     void rejectsDirectoryOwnedByAnotherUser() throws Exception {
-        assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "only root can give files away");
         // Wait for the worker's cleanup at startup.
         eventually("connected", manager::connected);
         Path taken = Files.createDirectory(memory.resolve("skep-node1"));

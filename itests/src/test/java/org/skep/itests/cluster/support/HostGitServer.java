@@ -1,5 +1,6 @@
 package org.skep.itests.cluster.support;
 
+import org.skep.api.testing.Program;
 import java.util.List;
 import org.skep.itests.hosts.BackgroundProcess;
 import org.skep.itests.hosts.VirtualHost;
@@ -19,7 +20,7 @@ public record HostGitServer(VirtualHost host, BackgroundProcess sshd) implements
     public static HostGitServer start(VirtualHost host) {
         host.run("sh", "-ec", SETUP, "-", host.home().toString(), Integer.toString(PORT))
                 .expectSuccess();
-        List<String> command = List.of("/usr/sbin/sshd", "-D", "-f", host.home() + "/git/sshd.conf");
+        List<String> command = List.of(Program.pathOf("sshd"), "-D", "-f", host.home() + "/git/sshd.conf");
         BackgroundProcess sshd = BackgroundProcess.start(host.command(BackgroundProcess.killedOnEof(command)));
         SwarmFixture.eventually(
                 "sshd listens", () -> host.run("ss", "-ltn").out().contains(":" + PORT));

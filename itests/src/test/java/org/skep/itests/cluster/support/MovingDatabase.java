@@ -1,5 +1,6 @@
 package org.skep.itests.cluster.support;
 
+import org.skep.api.testing.Program;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
@@ -111,10 +112,6 @@ public final class MovingDatabase implements AutoCloseable {
         }
     }
 
-    public static boolean isInstalled() {
-        return Files.isDirectory(Path.of("/usr/lib/postgresql"));
-    }
-
     private Result sql(String statement) {
         String addresses = swarm.workers().stream().map(VirtualHost::address).collect(Collectors.joining(","));
         return hosts.runExternally(
@@ -157,8 +154,8 @@ public final class MovingDatabase implements AutoCloseable {
                 .run(
                         "sh",
                         "-c",
-                        "[ -e /run/rsync ] || { touch /run/rsync && mount --bind /usr/bin/rsync /run/rsync && mount --bind $0 /usr/bin/rsync; }",
-                        control.resolve("rsync").toString())
+                        "[ -e /run/rsync ] || { touch /run/rsync && mount --bind $1 /run/rsync && mount --bind $0 $1; }",
+                        control.resolve("rsync").toString(), Program.pathOf("rsync"))
                 .expectSuccess();
         set(phase == Phase.COPYING ? "slow" : "hold-stop");
         swarm.skep("volume move -d " + VOLUME + " --to " + destination.name());

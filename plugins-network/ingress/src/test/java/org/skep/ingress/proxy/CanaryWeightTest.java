@@ -1,5 +1,7 @@
 package org.skep.ingress.proxy;
 
+import static org.skep.api.testing.Requirement.HAPROXY;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -9,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.ingress.route.CanarySplit;
 
 /** Tests the share of canaries with HAProxy. */
+@Requires(HAPROXY)
 class CanaryWeightTest extends HaproxyFixture {
     private int canaryResponses(double percent) throws Exception {
         splits = Map.of("web", new CanarySplit(percent, List.of("first")));

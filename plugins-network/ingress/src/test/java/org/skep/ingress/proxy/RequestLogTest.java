@@ -1,5 +1,7 @@
 package org.skep.ingress.proxy;
 
+import static org.skep.api.testing.Requirement.HAPROXY;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -28,6 +30,7 @@ import org.skep.ingress.traffic.TrafficMetrics;
 import org.skep.ingress.traffic.TrafficQuery;
 
 /** Follows requests from HAProxy to the counters and the access log. */
+@Requires(HAPROXY)
 class RequestLogTest extends HaproxyFixture {
 
     private NodeTraffic traffic;

@@ -1,5 +1,7 @@
 package org.skep.ingress.proxy;
 
+import static org.skep.api.testing.Requirement.HAPROXY;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -20,6 +22,7 @@ import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.route.Maintenance;
 import org.skep.ingress.route.Passwords;
 
+@Requires(HAPROXY)
 class RouteOptionsTest extends HaproxyFixture {
 
     private static final String ANN = login("ann:pä ss");

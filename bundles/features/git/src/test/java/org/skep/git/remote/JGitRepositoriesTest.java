@@ -1,5 +1,9 @@
 package org.skep.git.remote;
 
+import static org.skep.api.testing.Requirement.OPENSSL;
+import static org.skep.api.testing.Requirement.SSH;
+import static org.skep.api.testing.Requirement.GIT;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,6 +34,7 @@ import org.skep.git.testing.GitRepository;
 import org.skep.git.testing.GitSshServer;
 
 /** Reads a real Git repository over HTTPS and SSH. */
+@Requires({GIT, SSH, OPENSSL})
 class JGitRepositoriesTest {
 
     private static final long MAX_BYTES = 1 << 20;

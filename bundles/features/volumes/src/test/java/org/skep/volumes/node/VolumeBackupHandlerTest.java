@@ -1,5 +1,8 @@
 package org.skep.volumes.node;
 
+import static org.skep.api.testing.Requirement.SSH;
+import static org.skep.api.testing.Requirement.RESTIC;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,7 +28,7 @@ import org.skep.protocol.volume.VolumeBackupStep.Action;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeSnapshot;
 
-/** Tests the node's side of backups and restores. Requires restic. */
+/** Tests the node's side of backups and restores. */
 class VolumeBackupHandlerTest {
 
     @TempDir
@@ -79,6 +82,7 @@ class VolumeBackupHandlerTest {
 
     /** One test, because restic takes seconds to create a repository. */
     @Test
+    @Requires(RESTIC)
     void savesExpiresAndRestores() throws Exception {
         Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-x---"));
         assertThat(perform(Action.LIST).getSnapshotsList()).isEmpty();
@@ -159,6 +163,7 @@ class VolumeBackupHandlerTest {
     }
 
     @Test
+    @Requires(RESTIC)
     void doesNotCreateTargetDirectory() throws Exception {
         Files.delete(root.resolve("backups"));
 
@@ -167,6 +172,7 @@ class VolumeBackupHandlerTest {
     }
 
     @Test
+    @Requires(RESTIC)
     void reportsFailedSftpConnection() throws InterruptedException {
         step.getTargetBuilder()
                 .getTargetBuilder()

@@ -310,7 +310,6 @@ class MapDbFileTest {
         filled();
         reopened();
         Path descriptors = Path.of("/proc/self/fd");
-        assumeTrue(Files.isDirectory(descriptors), "needs /proc");
         List<String> open = new ArrayList<>();
         try (var links = Files.list(descriptors)) {
             for (Path link : links.toList()) {

@@ -1,5 +1,7 @@
 package org.skep.shell.ssh;
 
+import static org.skep.api.testing.Requirement.SSH;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.api.testing.Eventually.eventually;
@@ -142,10 +144,10 @@ class SshServerTest extends SshServerSetup {
     }
 
     @Test
+    @Requires(SSH)
     void openSshWorks() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/ssh")), "no OpenSSH client here");
         List<String> command = new ArrayList<>(List.of(
-                "/usr/bin/ssh",
+                "ssh",
                 "-p",
                 Integer.toString(port()),
                 "-i",

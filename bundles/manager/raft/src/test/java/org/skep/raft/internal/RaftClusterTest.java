@@ -1,5 +1,7 @@
 package org.skep.raft.internal;
 
+import static org.skep.api.testing.Requirement.MOUNTS;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -527,9 +529,10 @@ class RaftClusterTest {
     }
 
     @Test
+    @Requires(MOUNTS)
     void leaderWithFullDiskStepsDown() throws Exception {
         Path disk = Files.createDirectories(swarm.directory("a"));
-        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", disk.toString()), "needs root");
+        assertThat(run("mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", disk.toString())).isTrue();
         try {
             List<TestRaftManager> managers = startThree();
             Path filler = disk.resolve("filler");

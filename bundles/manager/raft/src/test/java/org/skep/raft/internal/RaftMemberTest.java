@@ -1,5 +1,7 @@
 package org.skep.raft.internal;
 
+import static org.skep.api.testing.Requirement.MOUNTS;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -200,8 +202,9 @@ class RaftMemberTest {
     }
 
     @Test
+    @Requires(MOUNTS)
     void refusesWritesWhileTheDiskIsFull() throws Exception {
-        assumeTrue(mounted(), "needs root, to mount a small file system");
+        assertThat(mounted()).isTrue();
         try {
             Path filler = state.resolve("filler");
             try (TestRaftManager manager = start()) {

@@ -1,5 +1,7 @@
 package org.skep.runtime.docker;
 
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -46,7 +48,7 @@ import org.skep.runtime.docker.container.ContainerCreateRequest;
 import org.skep.runtime.docker.container.HostConfigMapper;
 
 /** Tests that service flags reach the engine's container configuration. */
-@EnabledIf(value = "org.skep.runtime.docker.LocalEngine#isReady", disabledReason = LocalEngine.NEEDED)
+@Requires(RUNNING_ENGINE)
 class ContainerFlagsTest {
 
     private static final String NODE = "flags" + UUID.randomUUID().toString().substring(0, 8);
@@ -265,7 +267,7 @@ class ContainerFlagsTest {
 
     @Test
     void rejectsHealthOptionThatEngineWouldIgnore() {
-        assumeTrue("1.41".equals(client.versionCmd().exec().getApiVersion()), "needs an old Docker Engine");
+        assumeTrue("1.41".equals(client.versionCmd().exec().getApiVersion()), "needs Docker Engine 20.10");
         HealthCheck check = new HealthCheck(
                 List.of("CMD", "true"), Duration.ZERO, Duration.ZERO, 0, Duration.ZERO, Duration.ofSeconds(1));
         assertThatThrownBy(() -> prepared(TaskBuilder.of(shell("true").healthCheck(Optional.of(check)))
@@ -277,7 +279,7 @@ class ContainerFlagsTest {
     @Test
     void namesFlagThatNeedsNewerEngine() {
         String version = client.versionCmd().exec().getApiVersion();
-        assumeTrue(Integer.parseInt(version.substring(2)) < 42, "needs an engine older than 23.0");
+        assumeTrue(Integer.parseInt(version.substring(2)) < 42, "needs Docker Engine 20.10");
         assertThatThrownBy(() -> prepared(mount(new TaskMount.Binding(TaskMount.Recursion.ENABLED, true, "cached"))))
                 .isInstanceOf(SkepException.class)
                 .hasMessageStartingWith("--mount bind-create-src needs a newer Docker Engine than ");

@@ -1,5 +1,7 @@
 package org.skep.runtime.docker;
 
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import org.skep.api.testing.Requires;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -13,7 +15,7 @@ import org.skep.api.testing.ExecContract;
 import org.skep.api.testing.Workload;
 import org.skep.runtime.docker.client.EngineClient;
 
-@EnabledIf(value = "org.skep.runtime.docker.LocalEngine#isReady", disabledReason = LocalEngine.NEEDED)
+@Requires(RUNNING_ENGINE)
 class DockerRuntimeContractTest extends ExecContract {
 
     private static final String NODE = "kit" + UUID.randomUUID().toString().substring(0, 8);

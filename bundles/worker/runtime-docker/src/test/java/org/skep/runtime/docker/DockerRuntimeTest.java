@@ -1,5 +1,7 @@
 package org.skep.runtime.docker;
 
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.api.testing.Eventually.eventually;
@@ -50,7 +52,7 @@ import org.skep.api.testing.RecordingSink;
 import org.skep.runtime.docker.client.EngineClient;
 
 /** Tests the Docker-specific behavior of the runtime against a real engine. */
-@EnabledIf(value = "org.skep.runtime.docker.LocalEngine#isReady", disabledReason = LocalEngine.NEEDED)
+@Requires(RUNNING_ENGINE)
 class DockerRuntimeTest {
 
     private static final String NODE = "test" + UUID.randomUUID().toString().substring(0, 8);

@@ -1,5 +1,10 @@
 package org.skep.runtime.docker;
 
+import static org.skep.api.testing.Requirement.BUSYBOX;
+import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
+import static org.skep.api.testing.Requirement.DOCKERD;
+import static org.skep.api.testing.Requirement.MOUNTS;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
@@ -24,6 +29,7 @@ import org.skep.api.testing.RecordingSink;
 import org.skep.runtime.docker.client.EngineClient;
 
 /** Tests tasks across a crash or restart of the engine. */
+@Requires({MOUNTS, DOCKERD, DOCKER_CLIENT, BUSYBOX})
 class EngineRestartTest {
 
     private static final String NODE = "lossnode";

@@ -1,5 +1,6 @@
 package org.skep.runtime.docker;
 
+import org.skep.api.testing.Program;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.api.testing.Eventually.eventually;
 
@@ -23,9 +24,6 @@ public final class PrivateEngine implements AutoCloseable {
     private Process process;
 
     public PrivateEngine(String... options) throws IOException {
-        assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to start a Docker Engine of its own");
-        assumeTrue(Files.isExecutable(Path.of("/usr/sbin/dockerd")), "needs dockerd (Debian: docker.io)");
-        assumeTrue(Files.isExecutable(Path.of("/bin/busybox")), "needs busybox (Debian: busybox-static)");
         // Use /var/tmp instead of java.io.tmpdir, because the path of a socket must be short.
         home = Files.createTempDirectory(Path.of("/var/tmp"), "skep-engine");
         this.options = List.of(options);
@@ -88,7 +86,7 @@ public final class PrivateEngine implements AutoCloseable {
 
     private void importImage() throws IOException {
         Path bin = Files.createDirectories(home.resolve("root/bin"));
-        Files.copy(Path.of("/bin/busybox"), bin.resolve("busybox"));
+        Files.copy(Path.of(Program.pathOf("busybox")), bin.resolve("busybox"));
         for (String applet : List.of("sh", "sleep", "echo", "true")) {
             Files.createSymbolicLink(bin.resolve(applet), Path.of("busybox"));
         }

@@ -1,5 +1,7 @@
 package org.skep.runtime.process;
 
+import static org.skep.api.testing.Requirement.ROOT;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -175,8 +177,8 @@ class ProcessExecTest {
     }
 
     @Test
+    @Requires(ROOT)
     void switchesUserWithoutChangingFileOwners() throws Exception {
-        assumeTrue(HostInfo.isRoot(), "needs root, to switch users");
         run(ContainerConfig.of("none"));
         RecordingExec recorded = new RecordingExec();
         task.exec(
@@ -188,8 +190,8 @@ class ProcessExecTest {
     }
 
     @Test
+    @Requires(ROOT)
     void reportsUnknownUser() throws Exception {
-        assumeTrue(HostInfo.isRoot(), "needs root, to switch users");
         run(ContainerConfig.of("none"));
         RecordingExec recorded = new RecordingExec();
         task.exec(new ExecOptions(List.of("id"), List.of(), "no-such", "", false, false), recorded);

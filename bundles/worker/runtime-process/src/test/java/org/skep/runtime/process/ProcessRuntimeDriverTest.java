@@ -1,5 +1,7 @@
 package org.skep.runtime.process;
 
+import static org.skep.api.testing.Requirement.ROOT;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -210,8 +212,8 @@ class ProcessRuntimeDriverTest extends ExecContract {
     }
 
     @Test
+    @Requires(ROOT)
     void restrictsFilesToTaskUser() throws Exception {
-        assumeTrue(HostInfo.isRoot(), "only root may become another user");
         TaskFile secret = file("0", "hunter2\n", "/run/secrets/db");
         Files.setPosixFilePermissions(stateDir, PosixFilePermissions.fromString("rwx--x--x"));
         assertThat(output(shell("cat run/secrets/db \"$SKEP_FILE_RUN_SECRETS_DB\"")
@@ -269,8 +271,8 @@ class ProcessRuntimeDriverTest extends ExecContract {
     }
 
     @Test
+    @Requires(ROOT)
     void runsAsAnotherUser() throws Exception {
-        assumeTrue(HostInfo.isRoot(), "only root may become another user");
         assertThat(output(shell("id -un; id -gn; touch mine && ls").user("nobody")))
                 .containsExactly("nobody", "nogroup", "mine");
         assertThat(output(shell("id -u; id -g").user("12345:daemon"))).containsExactly("12345", "1");
@@ -282,8 +284,8 @@ class ProcessRuntimeDriverTest extends ExecContract {
     }
 
     @Test
+    @Requires(ROOT)
     void probesAsTheTasksUser() throws Exception {
-        assumeTrue(HostInfo.isRoot(), "only root may become another user");
         running(task(shell("exec sleep 60")
                 .user("nobody")
                 .healthCheck(health(List.of("CMD-SHELL", "test $(id -un) = nobody"), Duration.ZERO))));

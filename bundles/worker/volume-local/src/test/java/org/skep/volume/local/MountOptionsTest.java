@@ -1,5 +1,7 @@
 package org.skep.volume.local;
 
+import static org.skep.api.testing.Requirement.MOUNTS;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -106,8 +108,8 @@ class MountOptionsTest {
     }
 
     @Test
+    @Requires(MOUNTS)
     void mountsRealTmpfs() throws Exception {
-        assumeTrue("root".equals(System.getProperty("user.name")), "only root can mount");
         VolumeDriver real = new LocalVolumeDriver(stateDir, new SystemMounter());
         VolumeDescription volume = volume("type=tmpfs", "o=size=1m,mode=0700");
         Path path = real.mount(volume, "task1");

@@ -1,5 +1,8 @@
 package org.skep.compose.projects.commands;
 
+import org.skep.api.testing.Program;
+import static org.skep.api.testing.Requirement.COMPOSE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -35,6 +38,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * Compares Skep with {@code docker-compose config} on a generated project. The system property {@code skep.fuzz.seed} selects
  * another project.
  */
+@Requires(COMPOSE)
 class ComposeDifferentialTest {
 
     private static final long SEED = Long.getLong("skep.fuzz.seed", 1);
@@ -46,18 +50,12 @@ class ComposeDifferentialTest {
 
     @Test
     void readsAndPrintsAProjectAsComposeDoes() throws IOException, InterruptedException {
-        Optional<Path> program = Stream.of(
-                        System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                .map(entry -> Path.of(entry, "docker-compose").toAbsolutePath())
-                .filter(Files::isExecutable)
-                .findFirst();
-        assumeTrue(program.isPresent(), "docker-compose is not on the PATH");
         new ProjectGenerator(SEED, directory).write(SERVICES);
         ComposeReader reader = new ComposeReader(new LocalFiles(), Dialect.COMPOSE);
         ProjectRequest request = ProjectRequest.of(directory.toString(), List.of(), ProjectGenerator.ENVIRONMENT)
                 .named(PROJECT);
 
-        Map<?, ?> expected = composeServices(program.orElseThrow(), "compose.yaml", "compose.override.yaml");
+        Map<?, ?> expected = composeServices("compose.yaml", "compose.override.yaml");
         Project project = reader.read(request);
 
         assertThat(project.problems()).filteredOn(Problem::fatal).isEmpty();
@@ -70,7 +68,7 @@ class ComposeDifferentialTest {
         Files.writeString(
                 directory.resolve("printed.yaml"),
                 YamlOutput.of(reader.join(request, true).tree()));
-        Map<?, ?> readBack = composeServices(program.orElseThrow(), "printed.yaml");
+        Map<?, ?> readBack = composeServices("printed.yaml");
 
         assertThat(readBack).hasSize(SERVICES + 1);
         expected.forEach((name, service) -> assertThat(withoutEmptyMaps(readBack.get(name)))
@@ -78,10 +76,10 @@ class ComposeDifferentialTest {
                 .isEqualTo(withoutEmptyMaps(service)));
     }
 
-    private Map<?, ?> composeServices(Path program, String... files) throws IOException, InterruptedException {
+    private Map<?, ?> composeServices(String... files) throws IOException, InterruptedException {
         Path output = directory.resolve("model.json");
         Path errors = directory.resolve("errors.txt");
-        ProcessBuilder builder = new ProcessBuilder(program.toString(), "-p", PROJECT);
+        ProcessBuilder builder = new ProcessBuilder(Program.pathOf("docker-compose"), "-p", PROJECT);
         for (String file : files) {
             builder.command().addAll(List.of("-f", directory.resolve(file).toString()));
         }

@@ -1,5 +1,10 @@
 package org.skep.runtime.docker.container;
 
+import static org.skep.api.testing.Requirement.BUSYBOX;
+import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
+import static org.skep.api.testing.Requirement.DOCKERD;
+import static org.skep.api.testing.Requirement.MOUNTS;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.model.HealthCheck;
@@ -10,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.runtime.docker.PrivateEngine;
 import org.skep.runtime.docker.client.EngineClient;
 
+@Requires({MOUNTS, DOCKERD, DOCKER_CLIENT, BUSYBOX})
 class TaskContainersTest {
 
     @Test

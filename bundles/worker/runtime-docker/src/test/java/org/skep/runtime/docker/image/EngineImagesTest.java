@@ -1,5 +1,8 @@
 package org.skep.runtime.docker.image;
 
+import static org.skep.api.testing.Requirement.BUILDX;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -31,7 +34,7 @@ import org.skep.api.runtime.NodeImages;
 import org.skep.runtime.docker.LocalEngine;
 import org.skep.runtime.docker.client.EngineClient;
 
-@EnabledIf(value = "org.skep.runtime.docker.LocalEngine#isReady", disabledReason = LocalEngine.NEEDED)
+@Requires(RUNNING_ENGINE)
 class EngineImagesTest {
 
     private static final String IMAGE = "skep-test-built:1";
@@ -57,8 +60,7 @@ class EngineImagesTest {
     }
 
     private void useBuildx() {
-        buildx = Buildx.find();
-        assumeTrue(buildx.isPresent(), "needs docker-buildx");
+        buildx = Optional.of(Buildx.find().orElseThrow());
     }
 
     @AfterEach
@@ -124,6 +126,7 @@ class EngineImagesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Requires(BUILDX)
     void reportsFailedStep(boolean withBuildx) throws IOException {
         if (withBuildx) {
             useBuildx();
@@ -163,6 +166,7 @@ class EngineImagesTest {
     }
 
     @Test
+    @Requires(BUILDX)
     void buildxSupportsBuildKitFeaturesAndRepeatsItsResult(@TempDir Path shared) throws Exception {
         useBuildx();
         Files.writeString(shared.resolve("file"), "shared");
@@ -187,6 +191,7 @@ class EngineImagesTest {
     }
 
     @Test
+    @Requires(BUILDX)
     void aSecretIsInNoLayerAndNoOutput() throws Exception {
         useBuildx();
         Files.writeString(context.resolve("token"), "hunter2\n");
@@ -210,6 +215,7 @@ class EngineImagesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Requires(BUILDX)
     void anInterruptEndsTheRunningStep(boolean withBuildx) throws Exception {
         if (withBuildx) {
             useBuildx();

@@ -1,5 +1,7 @@
 package org.skep.runtime.docker.image;
 
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.api.testing.Eventually.eventually;
@@ -24,7 +26,7 @@ import org.skep.runtime.docker.TaskBuilder;
 import org.skep.runtime.docker.client.EngineClient;
 import org.skep.runtime.docker.client.EngineGateway;
 
-@EnabledIf(value = "org.skep.runtime.docker.LocalEngine#isReady", disabledReason = LocalEngine.NEEDED)
+@Requires(RUNNING_ENGINE)
 class ImagePullerTest {
 
     private static EngineClient client;

@@ -1,5 +1,7 @@
 package org.skep.runtime.docker.image;
 
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,7 +30,7 @@ import org.skep.runtime.docker.client.EngineClient;
 import org.skep.runtime.docker.client.EngineGateway;
 
 /** Tests digest resolution and logins against a local registry. */
-@EnabledIf(value = "org.skep.runtime.docker.LocalEngine#isReady", disabledReason = LocalEngine.NEEDED)
+@Requires(RUNNING_ENGINE)
 class RegistryClientTest {
 
     private static EngineClient client;
