@@ -124,7 +124,6 @@
           <!-- Tests mostly wait for daemons, so they run in parallel. The slowest classes are last in the alphabet and start first -->
           <forkCount>${skep.itests.forks}</forkCount>
           <runOrder>reversealphabetical</runOrder>
-          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
           <systemPropertyVariables>
             <skep.distribution>${maven.multiModuleProjectDirectory}/distribution/target/skep-${project.version}.tar.gz</skep.distribution>
             <skep.sources>${maven.multiModuleProjectDirectory}</skep.sources>

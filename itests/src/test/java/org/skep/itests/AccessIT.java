@@ -52,7 +52,7 @@ class AccessIT {
             DASHBOARDS.put(role, DashboardClient.signIn(node, role, key));
         }
         node.skep("swarm update --restrict-operators").expectSuccess();
-        node.skep("service create --quiet --name host x sleep 600").expectSuccess();
+        node.skep("service create --quiet --update-monitor 100ms --name host x sleep 600").expectSuccess();
         node.skep("service create --detach --name idle --constraint node.labels.none==x x sleep 600")
                 .expectSuccess();
     }

@@ -1,5 +1,6 @@
 package org.skep.itests;
 
+import static org.skep.api.testing.Requirement.ORDINARY_USER;
 import static org.skep.api.testing.Requirement.SCRIPT;
 import static org.skep.api.testing.Requirement.ROOT;
 import org.skep.api.testing.Requires;
@@ -120,14 +121,13 @@ class DaemonIT {
     }
 
     @Test
-    @Requires(ROOT)
+    @Requires(ORDINARY_USER)
     void reportsUnwritableStateDirectoryInOneLine(@TempDir Path directory) {
+        assertThat(directory.toFile().setReadOnly()).isTrue();
         Path foreign = directory.resolve("state");
 
         Result result = ProcessRunner.run(List.of(
-                "setpriv",
-                "--reuid=65534",
-                "--clear-groups",
+                
                 Distribution.unpack().skepd(),
                 "--state-dir",
                 foreign.toString()));

@@ -1,5 +1,6 @@
 package org.skep.itests;
 
+import java.util.function.Consumer;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -21,25 +22,27 @@ public record Distribution(Path home) {
      * Unpacks the archive unless an up-to-date copy exists, and creates class-data archives as a real installation
      * would.
      */
-    public static synchronized Distribution unpack() {
-        try {
-            Files.createDirectories(WORK);
-            // Test JVMs run in parallel, so unpack under a file lock.
-            try (FileChannel file = FileChannel.open(WORK.resolve("lock"), CREATE, WRITE);
-                    FileLock lock = file.lock()) {
-                Path stamp = WORK.resolve("unpacked");
-                if (!Files.exists(stamp)
-                        || Files.getLastModifiedTime(stamp).compareTo(Files.getLastModifiedTime(ARCHIVE)) < 0) {
-                    run("rm", "-rf", home(WORK).toString());
-                    run("tar", "-xzf", ARCHIVE.toString(), "-C", WORK.toString());
-                    run(home(WORK).resolve("bin/skep-cds").toString());
-                    Files.deleteIfExists(stamp);
-                    Files.createFile(stamp);
-                }
+    public static Distribution unpack() {
+        sharedFile("unpacked", ARCHIVE, stamp -> {
+            run("rm", "-rf", home(WORK).toString());
+            run("tar", "-xzf", ARCHIVE.toString(), "-C", WORK.toString());
+            run(home(WORK).resolve("bin/skep-cds").toString());
+            run("touch", stamp.toString());
+        });
+        return new Distribution(home(WORK));
+    }
+
+    /** Returns a file that all test JVMs share. Creates the file under a lock, unless it is newer than its source. */
+    public static synchronized Path sharedFile(String name, Path source, Consumer<Path> creator) {
+        Path file = WORK.resolve(name);
+        try (FileChannel channel = FileChannel.open(Files.createDirectories(WORK).resolve("lock"), CREATE, WRITE);
+                FileLock lock = channel.lock()) {
+            if (file.toFile().lastModified() < Files.getLastModifiedTime(source).toMillis()) {
+                creator.accept(file);
             }
-            return new Distribution(home(WORK));
+            return file;
         } catch (IOException e) {
-            throw new IllegalStateException("cannot unpack " + ARCHIVE, e);
+            throw new IllegalStateException("cannot create " + file + " from " + source, e);
         }
     }
 
@@ -82,11 +85,16 @@ public record Distribution(Path home) {
         return archive;
     }
 
-    /** Creates a working directory for one test. The path is short because Unix socket paths have a length limit. */
+    /**
+     * Creates a working directory for one test. The directory is outside the checkout, because the path of a Unix
+     * socket has at most 107 bytes. Unless the test deletes the directory, it moves to {@code target/work} at exit.
+     */
     public static Path workDirectory(String name) {
         try {
-            Files.createDirectories(WORK);
-            return Files.createTempDirectory(WORK, name);
+            Path directory = Files.createTempDirectory(Path.of("/var/tmp"), "skep-" + name);
+            List<String> move = List.of("mv", directory.toString(), Files.createDirectories(WORK).toString());
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> ProcessRunner.run(move)));
+            return directory;
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }

@@ -100,7 +100,7 @@ class DockerApiIT {
                 "--network",
                 "host",
                 "--update-monitor",
-                "100ms",
+                "100ms", "--rollback-monitor", "100ms",
                 "--env",
                 "A=1",
                 "any",
@@ -179,7 +179,9 @@ class DockerApiIT {
     void errorsMatchDockerWording() {
         String self = dockerOutput("info", "--format", "{{.Swarm.NodeID}}").strip();
         assertThat(docker("node", "demote", self).expect(1).err()).contains("the last manager of the swarm");
-        assertThat(docker("node", "inspect", "nobody").expect(1).err()).contains("node nobody not found");
+        // For "node inspect", older clients replace the message of the API with their own.
+        assertThat(docker("node", "inspect", "nobody").expect(1).err()).containsPattern("node nobody not found|[Nn]o such node: nobody");
+        assertThat(docker("node", "rm", "nobody").expect(1).err()).contains("node nobody not found");
         assertThat(docker("ps", "--quiet").expectSuccess()).isEmpty();
         assertThat(docker("pull", "any").expect(1).err()).contains("it has no Docker Engine");
     }

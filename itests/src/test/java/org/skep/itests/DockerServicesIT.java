@@ -1,5 +1,7 @@
 package org.skep.itests;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import static org.skep.api.testing.Requirement.SSH;
 import org.skep.api.testing.FreePort;
 import static org.skep.api.testing.Requirement.REGISTRY;
@@ -28,17 +30,26 @@ class DockerServicesIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private SkepNode node;
+    private static SkepNode node;
 
-    @BeforeEach
-    void start() {
+    @BeforeAll
+    static void start() {
         node = new SkepNode(Distribution.workDirectory("docker").resolve("state"), "--runtime", "docker");
         node.start();
+    }
+
+    @BeforeEach
+    void createSwarm() {
         node.init();
     }
 
     @AfterEach
-    void stop() {
+    void leaveSwarm() {
+        node.leave();
+    }
+
+    @AfterAll
+    static void stop() {
         if (node != null) {
             node.close();
         }
@@ -50,8 +61,7 @@ class DockerServicesIT {
         assertThat(node.skep("node", "inspect", "self").expectSuccess()).contains("\"docker\"");
 
         int port = FreePort.next();
-        node.skep("service", "create", "--name", "web", "--publish", "mode=host,target=80,published=" + port, "web:v1")
-                .expectSuccess();
+        node.createService("web", "--publish", "mode=host,target=80,published=" + port, "web:v1");
         await("an HTTP response")
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
@@ -71,19 +81,14 @@ class DockerServicesIT {
     @Test
     void mountsSecretsReadOnly() {
         node.skepWithInput("hunter2", "secret", "create", "db", "-").expectSuccess();
-        node.skep(
-                        "service",
-                        "create",
-                        "--name",
-                        "web",
+        node.createService("web",
                         "--secret",
                         "source=db,uid=7,gid=8,mode=0440",
                         "--stop-signal",
                         "KILL",
                         "busybox",
                         "sleep",
-                        "1000")
-                .expectSuccess();
+                        "1000");
         String file = "/run/secrets/db";
         assertThat(node.skep("task", "exec", "web.1", "stat", "-c", "%u %g %a", file)
                         .expectSuccess())
@@ -98,19 +103,14 @@ class DockerServicesIT {
     @Test
     void setsAndRotatesSecretVariable() {
         node.skepWithInput("hunter2\n", "secret", "create", "token", "-").expectSuccess();
-        node.skep(
-                        "service",
-                        "create",
-                        "--name",
-                        "web",
+        node.createService("web",
                         "--secret",
                         "source=token,env=TOKEN",
                         "--stop-signal",
                         "KILL",
                         "busybox",
                         "sleep",
-                        "1000")
-                .expectSuccess();
+                        "1000");
         assertThat(node.skep("task", "exec", "web.1", "sh", "-c", "echo $TOKEN").expectSuccess())
                 .isEqualTo("hunter2\n");
 
@@ -138,19 +138,14 @@ class DockerServicesIT {
 
     @Test
     void containersSurviveDaemonStopAndKill() {
-        node.skep(
-                        "service",
-                        "create",
-                        "--name",
-                        "stay",
+        node.createService("stay",
                         "--replicas",
                         "3",
                         "--stop-signal",
                         "KILL",
                         "busybox",
                         "sleep",
-                        "1000")
-                .expectSuccess();
+                        "1000");
         List<String> before = containers("stay");
         assertThat(before).hasSize(3);
 
@@ -170,19 +165,14 @@ class DockerServicesIT {
 
     @Test
     void replacesKilledContainer() {
-        node.skep(
-                        "service",
-                        "create",
-                        "--name",
-                        "phoenix",
+        node.createService("phoenix",
                         "--restart-delay",
                         "0s",
                         "--stop-signal",
                         "KILL",
                         "busybox",
                         "sleep",
-                        "1000")
-                .expectSuccess();
+                        "1000");
         List<String> before = containers("phoenix");
 
         ProcessRunner.run(List.of("docker", "kill", before.get(0))).expectSuccess();

@@ -1,5 +1,7 @@
 package org.skep.itests;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
 import org.skep.api.testing.Requires;
 import org.skep.api.testing.FreePort;
@@ -28,23 +30,31 @@ class ProcessServicesIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private SkepNode node;
+    private static SkepNode node;
+
+    @BeforeAll
+    static void start() {
+        node = SkepNode.started("process");
+    }
 
     @BeforeEach
-    void start() {
-        node = SkepNode.started("process");
+    void createSwarm() {
         node.init();
     }
 
     @AfterEach
-    void stop() {
+    void leaveSwarm() {
+        node.leave();
+    }
+
+    @AfterAll
+    static void stop() {
         node.close();
     }
 
     @Test
     void runsFullServiceLifecycle() {
-        node.skep("service", "create", "--name", "web", "--replicas", "3", "any", "sleep", "1000")
-                .expectSuccess();
+        node.createService("web", "--replicas", "3", "any", "sleep", "1000");
         assertThat(replicas("web")).isEqualTo("3/3");
 
         node.skep("service", "scale", "web=5").expectSuccess();
@@ -67,8 +77,8 @@ class ProcessServicesIT {
 
     @Test
     void tasksSurviveDaemonStopAndKill() {
-        node.skep("service", "create", "--name", "web", "--replicas", "2", "any", "sleep", "1000")
-                .expectSuccess();
+        // This service has the default monitoring period.
+        node.skep("service create --name web --replicas 2 any sleep 1000").expectSuccess();
         List<String> before = runningTasks("web");
 
         node.stop();
@@ -91,8 +101,7 @@ class ProcessServicesIT {
 
     @Test
     void execRunsInsideTask() throws IOException {
-        node.skep("service", "create", "--name", "web", "--env", "COLOUR=blue", "any", "sleep", "1000")
-                .expectSuccess();
+        node.createService("web", "--env", "COLOUR=blue", "any", "sleep", "1000");
 
         Result said =
                 node.skep("task", "exec", "-e", "A=b", "web.1", "sh", "-c", "echo $COLOUR $A; echo oh >&2; exit 7");
@@ -119,7 +128,7 @@ class ProcessServicesIT {
     @Test
     @Requires(DOCKER_CLIENT)
     void dockerCliAccessesProcessTasks() {
-        node.skep("service", "create", "--name", "web", "--env", "COLOUR=blue", "any", "sleep", "1000").expectSuccess();
+        node.createService("web", "--env", "COLOUR=blue", "any", "sleep", "1000");
 
         Result said = node.docker("exec", "web.1", "sh", "-c", "echo $COLOUR; echo oh >&2; exit 7");
         assertThat(said.expect(7).out()).isEqualTo("blue\n");
@@ -140,19 +149,14 @@ class ProcessServicesIT {
                         "app.conf",
                         "-")
                 .expectSuccess();
-        node.skep(
-                        "service",
-                        "create",
-                        "--name",
-                        "web",
+        node.createService("web",
                         "--secret",
                         "db",
                         "--config",
                         "app.conf",
                         "any",
                         "sleep",
-                        "1000")
-                .expectSuccess();
+                        "1000");
         assertThat(readTaskFiles()).isEqualTo("hunter2web:hunter2");
 
         node.kill();
@@ -180,8 +184,7 @@ class ProcessServicesIT {
     @Test
     void newConfigVersionUpdatesServices() {
         node.skepWithInput("one", "config", "create", "app.conf", "-").expectSuccess();
-        node.skep("service", "create", "--name", "web", "--config", "app.conf", "any", "sleep", "1000")
-                .expectSuccess();
+        node.createService("web", "--config", "app.conf", "any", "sleep", "1000");
 
         assertThat(node.skepWithInput("two", "config", "update", "app.conf", "-")
                         .expectSuccess())

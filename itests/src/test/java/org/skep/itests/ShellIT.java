@@ -228,8 +228,7 @@ class ShellIT {
 
     @Test
     void clientExitsOnBrokenPipe() {
-        node.skep("service", "create", "--name", "ticking", "x", "sh", "-c", "while :; do echo tick; sleep 0.1; done")
-                .expectSuccess();
+        node.createService("ticking", "x", "sh", "-c", "while :; do echo tick; sleep 0.1; done");
         String follow = skep("service", "logs", "-f", "ticking") + " | head -n 1";
 
         assertThat(ProcessRunner.run(List.of("sh", "-c", follow)).expectSuccess())

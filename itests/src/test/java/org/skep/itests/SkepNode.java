@@ -112,6 +112,14 @@ final class SkepNode implements AutoCloseable {
         return skepWithInput("", arguments);
     }
 
+    /** Creates a service and waits for its tasks. Commands monitor the service for 100 ms instead of five seconds. */
+    void createService(String name, String... arguments) {
+        List<String> command = new ArrayList<>(List.of("service", "create", "--name", name));
+        command.addAll(List.of("--update-monitor", "100ms", "--rollback-monitor", "100ms"));
+        command.addAll(Arrays.asList(arguments));
+        skep(command.toArray(String[]::new)).expectSuccess();
+    }
+
     Result skepWithInput(String input, String... arguments) {
         return skepWithInput(input.getBytes(StandardCharsets.UTF_8), arguments);
     }
@@ -259,16 +267,21 @@ final class SkepNode implements AutoCloseable {
         }
     }
 
-    @Override
-    public void close() {
-        try {
+    /** Leaves the swarm, if there is one, which stops the tasks. */
+    void leave() {
             if (Files.exists(stateDir.resolve("node.json"))) {
-                // Tasks outlive the daemon, so leave the swarm first.
                 if (!isRunning()) {
                     start();
                 }
                 skep("swarm", "leave", "--force").expectSuccess();
             }
+    }
+
+    @Override
+    public void close() {
+        try {
+            // Tasks outlive the daemon, so leave the swarm first.
+            leave();
         } finally {
             if (isRunning()) {
                 terminate();

@@ -1,5 +1,7 @@
 package org.skep.itests;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,7 +25,7 @@ class StackIT {
                 command: sleep 1000
                 network_mode: host
                 configs: [site]
-                deploy: {replicas: 2}
+                deploy: {replicas: 2, update_config: {monitor: 100ms}, rollback_config: {monitor: 100ms}}
             configs:
               site: {file: ./site.conf}
             """;
@@ -33,16 +35,25 @@ class StackIT {
     @TempDir
     Path project;
 
-    private SkepNode node;
+    private static SkepNode node;
+
+    @BeforeAll
+    static void start() {
+        node = SkepNode.started("process");
+    }
 
     @BeforeEach
-    void start() {
-        node = SkepNode.started("process");
+    void createSwarm() {
         node.init();
     }
 
     @AfterEach
-    void stop() {
+    void leaveSwarm() {
+        node.leave();
+    }
+
+    @AfterAll
+    static void stop() {
         node.close();
     }
 

@@ -147,6 +147,6 @@ class CapacityIT {
 
         eventually("the scheduler resumes", () -> host.skepd().log().contains("The scheduler resumes"));
         awaitPendingTasks(host, 10);
-        swarm.skep("service create --name web busybox sleep 1000");
+        swarm.skep("service create --update-monitor 100ms --name web busybox sleep 1000");
     }
 }

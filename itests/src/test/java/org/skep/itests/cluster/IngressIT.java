@@ -106,7 +106,7 @@ class IngressIT {
             hosts.all().forEach(host -> host.skep("bundle stop org.skep.plugin.host")
                     .expectSuccess());
             swarm.skep("service update --detach --image web:v2 --update-order start-first --update-parallelism 2"
-                    + " --update-monitor 0s web");
+                    + " --update-monitor 100ms web");
             awaitBothTasks("v2");
             hosts.all().forEach(host -> host.skep("bundle start org.skep.plugin.host")
                     .expectSuccess());

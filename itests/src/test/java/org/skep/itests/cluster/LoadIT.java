@@ -21,6 +21,7 @@ class LoadIT {
 
     @Test
     void cpuLoadCausesNoElectionOrNodeLoss() {
+        hosts.all().forEach(host -> host.skepd().setJvmOptions(""));
         try (CpuLoadScenario load = new CpuLoadScenario(hosts)) {
             CpuLoadScenario.LoadResult result = load.run(Duration.ofSeconds(30));
 

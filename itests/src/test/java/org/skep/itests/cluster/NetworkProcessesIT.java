@@ -28,7 +28,7 @@ class NetworkProcessesIT {
 
     @Test
     void everyHostRoutesToContainerAndProcessTasks() {
-        swarm.skep("service create --detach --name web --replicas 4 --publish 8080:80" + TrafficGenerator.HEALTH_CHECK
+        swarm.skep("service create --detach --name web --update-monitor 100ms --replicas 4 --publish 8080:80" + TrafficGenerator.HEALTH_CHECK
                 + TrafficGenerator.SERVER_TASK);
         swarm.awaitRunning("web", 4);
         for (VirtualHost host : hosts.all()) {

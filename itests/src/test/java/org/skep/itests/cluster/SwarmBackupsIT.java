@@ -33,7 +33,7 @@ class SwarmBackupsIT {
                 command: sh -c 'ls /var/lib/mysql >/seen; exec sleep 90031'
                 stop_signal: SIGKILL
                 volumes: ["data:/var/lib/mysql", "/etc/hostname:/host:ro"]
-                deploy: {placement: {constraints: [node.labels.db==1]}}
+                deploy: {placement: {constraints: [node.labels.db==1]}, update_config: {monitor: 100ms}}
               once:
                 image: busybox
                 command: "true"

@@ -45,7 +45,7 @@ class VolumesIT {
             }
             """;
 
-    private static final String IDLE = " --stop-grace-period 0s busybox sleep 9999";
+    private static final String IDLE = " --update-monitor 100ms --stop-grace-period 0s busybox sleep 9999";
 
     @RegisterExtension
     static final VirtualHosts hosts = VirtualHosts.of(3).withEngines().withContainerdStore(3);

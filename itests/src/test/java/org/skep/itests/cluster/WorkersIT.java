@@ -131,7 +131,7 @@ class WorkersIT {
         Path archive = Distribution.unpack().archive("0.99.0", worker.home());
         Set<String> processes = taskProcesses();
         Map<String, String> acknowledged;
-        try (ConfigWriters writers = new ConfigWriters("upgrade", swarm.managers(), Duration.ofMillis(100))) {
+        try (ConfigWriters writers = new ConfigWriters("upgrade", swarm.managers(), Duration.ofMillis(700))) {
             assertThat(swarm.skep("swarm upgrade --dry-run " + archive).lines()).hasSize(6);
             swarm.skep("swarm upgrade " + archive);
             awaitVersion("0.99.0", 1);

@@ -1,5 +1,6 @@
 package org.skep.itests.differential;
 
+import org.skep.itests.cluster.support.SwarmFixture;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
@@ -64,7 +65,7 @@ final class ScriptRunner {
         Pattern expected = Pattern.compile(pattern, Pattern.MULTILINE);
         await(orchestrator + ": \"" + line + "\" prints " + pattern)
                 .atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(200))
+                .pollInterval(SwarmFixture.POLL_INTERVAL)
                 .until(() -> execute(line).out(), out -> expected.matcher(out).find());
     }
 

@@ -27,13 +27,20 @@ public final class SkepdProcess {
 
     private static final String FAKETIME = "/usr/lib/%s-linux-gnu/faketime/libfaketime.so.1";
 
+    /**
+     * JVM options for daemons that run for minutes: optimized code and new class-data archives would cost more CPU time
+     * than they save. Benchmarks and the tests of a single node, of memory and of load use the default options.
+     */
+    static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:C1MaxInlineSize=8"
+            + " -XX:-BytecodeVerificationRemote -Dskep.cds.after=1000000";
+
     private final VirtualHost host;
     private final HostShell shell;
     private Distribution distribution = Distribution.unpack();
     private List<String> options = List.of("--runtime", "process");
     private Duration clockOffset = Duration.ZERO;
     private Duration syncDelay = Duration.ZERO;
-    private int heapMegabytes;
+    private String jvmOptions = "";
     private Process process;
     private int startCount;
 
@@ -55,10 +62,15 @@ public final class SkepdProcess {
         return this;
     }
 
-    /** Sets the maximum heap size from the next start; 0 restores the default. */
-    public SkepdProcess setHeap(int megabytes) {
-        heapMegabytes = megabytes;
+    /** Replaces the additional JVM options from the next start. */
+    public SkepdProcess setJvmOptions(String newOptions) {
+        jvmOptions = newOptions;
         return this;
+    }
+
+    /** Makes a maximum heap size the only additional JVM option from the next start. */
+    public SkepdProcess setHeap(int megabytes) {
+        return setJvmOptions("-Xmx" + megabytes + "m");
     }
 
     /** Uses another distribution from the next start. */
@@ -148,8 +160,8 @@ public final class SkepdProcess {
                     // immediately.
                     "FAKETIME_FORCE_MONOTONIC_FIX=0"));
         }
-        if (heapMegabytes > 0) {
-            command.addAll(List.of("env", "SKEPD_OPTS=-Xmx" + heapMegabytes + "m"));
+        if (!jvmOptions.isEmpty()) {
+            command.addAll(List.of("env", "SKEPD_OPTS=" + jvmOptions));
         }
         if (!syncDelay.isZero()) {
             command.addAll(List.of("strace", "-f", "--seccomp-bpf", "-qq", "-o", "/dev/null"));

@@ -120,7 +120,15 @@ public final class VirtualHosts
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        start(context.getRequiredTestClass().getSimpleName());
+        if (!isNested(context)) {
+            start(context.getRequiredTestClass().getSimpleName());
+            hosts.forEach(host -> host.skepd().setJvmOptions(SkepdProcess.SHORT_LIVED));
+        }
+    }
+
+    /** Nested classes share the hosts of their enclosing class. */
+    private static boolean isNested(ExtensionContext context) {
+        return context.getRequiredTestClass().isMemberClass();
     }
 
     @Override
@@ -210,7 +218,7 @@ public final class VirtualHosts
 
     /** Returns the hosts' logs since {@link #resetDiagnostics}, and also writes them to the hosts' directory. */
     public String collectDiagnostics(String failure) {
-        String text = "%s%n%sThe hosts are kept in %s%n".formatted(failure, diagnostics.text(), home);
+        String text = "%s%n%sThe hosts are kept in itests/target/work/%s%n".formatted(failure, diagnostics.text(), home.getFileName());
         try {
             Files.writeString(home.resolve("diagnosis.txt"), text, CREATE, APPEND);
         } catch (IOException e) {
@@ -221,7 +229,7 @@ public final class VirtualHosts
 
     @Override
     public void afterAll(ExtensionContext context) {
-        if (network != null) {
+        if (network != null && !isNested(context)) {
             close(failed || context.getExecutionException().isPresent());
         }
     }

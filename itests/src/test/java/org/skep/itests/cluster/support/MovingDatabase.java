@@ -1,5 +1,7 @@
 package org.skep.itests.cluster.support;
 
+import java.util.concurrent.locks.LockSupport;
+import java.time.Duration;
 import org.skep.api.testing.Program;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
@@ -67,6 +69,8 @@ public final class MovingDatabase implements AutoCloseable {
             exit $status
             """;
 
+    private static final Duration INSERT_INTERVAL = Duration.ofMillis(200);
+
     private final VirtualHosts hosts;
     private final SwarmFixture swarm;
     private final Path programs = findPrograms();
@@ -92,7 +96,7 @@ public final class MovingDatabase implements AutoCloseable {
                 "service create -q --name db --constraint node.role==worker --stop-grace-period 30s --restart-delay 1s"
                         + " --publish mode=host,published=5432,target=5432 --mount src=" + VOLUME + ",dst=/data"
                         + " --mount type=bind,src=" + control + ",dst=/control" + libraries
-                        + " busybox sh /control/server");
+                        + " --update-monitor 100ms busybox sh /control/server");
         eventually(
                 "the table exists",
                 () -> sql("create table if not exists rows (id int primary key)")
@@ -129,6 +133,7 @@ public final class MovingDatabase implements AutoCloseable {
             if (sql("insert into rows values (" + id + ")").status() == 0) {
                 acknowledged.add(id);
             }
+            LockSupport.parkNanos(INSERT_INTERVAL.toNanos());
         }
     }
 

@@ -1,5 +1,6 @@
 package org.skep.itests.cluster.support;
 
+import org.awaitility.pollinterval.PollInterval;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,6 +27,9 @@ public final class SwarmFixture {
 
     public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    /** Grows during a long wait, because each poll starts programs and takes CPU time from the daemons. */
+    public static final PollInterval POLL_INTERVAL = (count, previous) -> Duration.ofMillis(Math.min(100L * count, 700));
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final List<VirtualHost> managers = new ArrayList<>();
@@ -41,8 +45,9 @@ public final class SwarmFixture {
         all.addAll(workers);
         all.stream().filter(host -> !host.skepd().isRunning()).forEach(host -> host.skepd()
                 .launch());
-        all.forEach(host -> host.skepd().awaitReady());
+        managers.get(0).skepd().awaitReady();
         managers.get(0).skep("swarm init").expectSuccess();
+        all.forEach(host -> host.skepd().awaitReady());
         SwarmFixture swarm = new SwarmFixture(managers.get(0));
         managers.subList(1, managers.size()).forEach(swarm::joinManager);
         workers.forEach(swarm::joinWorker);
@@ -57,6 +62,16 @@ public final class SwarmFixture {
                 host.skep("swarm leave --force");
                 host.skepd().stop();
             }
+        }
+    }
+
+    /** Asserts that no host has firewall rules or interfaces of Skep, as after {@link #leaveAndStop}. */
+    public void assertNoNetworkLeftovers() {
+        for (VirtualHost host : all()) {
+            assertThat(host.run("sh", "-ec", "nft list tables; ip -br link; iptables -S").expectSuccess())
+                    .as("network leftovers on " + host)
+                    .doesNotContainIgnoringCase("skep")
+                    .doesNotContainPattern("\\bs[bv]\\d+");
         }
     }
 
@@ -332,7 +347,7 @@ public final class SwarmFixture {
         try {
             return await(description)
                     .atMost(timeout)
-                    .pollInterval(Duration.ofMillis(200))
+                    .pollDelay(Duration.ZERO).pollInterval(POLL_INTERVAL)
                     .until(() -> attempt(value, reason), Optional::isPresent);
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(

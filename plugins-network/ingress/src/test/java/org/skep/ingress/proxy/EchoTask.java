@@ -46,6 +46,7 @@ final class EchoTask implements AutoCloseable {
         try {
             while (true) {
                 Socket connection = listener.accept();
+                connection.setTcpNoDelay(true);
                 startThread(() -> serve(connection));
             }
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package org.skep.raft.log;
 
+import java.nio.file.StandardOpenOption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -435,7 +436,8 @@ class EntryLogTest {
             for (int bit = 0; bit < sound.length * 8; bit++) {
                 byte[] damaged = sound.clone();
                 damaged[bit / 8] ^= (byte) (1 << bit % 8);
-                Files.write(file, damaged);
+                // Truncating the file would make the file system flush it each time.
+                Files.write(file, damaged, StandardOpenOption.WRITE);
                 assertThatThrownBy(() -> EntryLog.open(directory(), 0, new TestCipher()))
                         .as("%s bit %d", file.getFileName(), bit)
                         .isInstanceOf(DamagedLogException.class)

@@ -1,5 +1,6 @@
 package org.skep.itests.cluster;
 
+import org.junit.jupiter.api.AfterAll;
 import static org.skep.api.testing.Requirement.HAPROXY;
 import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,20 +22,24 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Releases a stack with canaries on three managers, under load. */
 @Requires(HAPROXY)
-class ReleasesIT {
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(3).withEngines();
-
+abstract class ReleaseCases extends SharedSwarmCases {
     private static final String CANARY = "canary: 1, canary-weight: 20, max-error-rate: 5";
     private static final String ADDED_SERVICE = "  added: {image: busybox, command: sleep 1d, stop_grace_period: 1s}\n";
 
-    private SwarmFixture swarm;
     private VirtualHost client;
+
+
+    ReleaseCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
+    }
+
+    @AfterAll
+    void cleanUp() {
+        resetSwarm();
+    }
 
     @Test
     void promotesGoodReleasesAndRollsBackBadReleases() throws InterruptedException {
-        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
-        swarm = SwarmFixture.of(hosts.all(), List.of());
         client = swarm.followers().get(0);
         deploy("", FaultySite.stack(1, 0, CANARY)).expectSuccess();
         awaitVersions("v1");

@@ -22,34 +22,29 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Traffic between tasks on an encrypted network cannot be read in transit. */
 @Requires({WIREGUARD, TUN_DEVICE, HAPROXY})
-class EncryptedNetworksIT {
+abstract class EncryptedNetworkCases extends SharedSwarmCases {
 
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(2).withEngines();
 
-    private static SwarmFixture swarm;
+
+    EncryptedNetworkCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
+    }
+
+    @AfterAll
+    void cleanUp() {
+        resetSwarm();
+    }
 
     @BeforeAll
-    static void createSwarm() {
-        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
-        swarm = SwarmFixture.of(List.of(hosts.get(1)), List.of(hosts.get(2)));
+    void createNetworks() {
         SwarmFixture.eventually("both hosts have a key", () -> hosts.all().stream()
                 .allMatch(host -> swarm.skep("node inspect " + host.name()).contains("\"PublicKey\"")));
         swarm.skep("docker network create --opt encrypted --driver overlay safe");
         swarm.skep("network create --driver overlay open");
     }
 
-    @AfterAll
-    static void leaveSwarm() {
-        if (swarm != null) {
-            swarm.leaveAndStop();
-            for (VirtualHost host : hosts.all()) {
-                assertThat(host.run("ip", "-br", "link").expectSuccess()).doesNotContain("skepwg");
-            }
-        }
-    }
 
-    private static void createService(String name, String network, int host, String image) {
+    private void createService(String name, String network, int host, String image) {
         swarm.skep(
                 "service create --detach --stop-signal KILL --name %s --network %s --constraint node.hostname==host%d %s"
                         .formatted(name, network, host, image));
@@ -71,7 +66,7 @@ class EncryptedNetworksIT {
     }
 
     /** Pings a service and requests its page by name from the other host, and returns the capture's summary. */
-    private static String captureTraffic(String network) {
+    private String captureTraffic(String network) {
         String client = network + "-client.1";
         SwarmFixture.eventually(
                 network + "-web responds",
@@ -140,7 +135,7 @@ class EncryptedNetworksIT {
         swarm.skep("service rm site");
     }
 
-    private static Result curl(String path, String... options) {
+    private Result curl(String path, String... options) {
         List<String> command =
                 new ArrayList<>(List.of("curl", "-sSf", "--noproxy", "*", "--max-time", "50", "-HHost: site.test"));
         command.add("http://" + hosts.get(1).address() + path);
@@ -148,37 +143,37 @@ class EncryptedNetworksIT {
         return hosts.runExternally(new byte[0], command.toArray(String[]::new));
     }
 
-    private static List<String> countFragments() {
+    private List<String> countFragments() {
         return hosts.all().stream()
                 .map(host -> host.run("sh", "-c", "nstat -asz IpFragCreates | awk '/Frag/ { print $2 }'")
                         .expectSuccess())
                 .toList();
     }
 
-    private static String captureRoute() {
+    private String captureRoute() {
         try (PacketCapture capture = PacketCapture.start(hosts.get(2), "web v1 on ")) {
             SwarmFixture.eventually("the route responds", () -> curl("/").status() == 0);
             return capture.stopAndSummarize();
         }
     }
 
-    private static List<String> keys() {
+    private List<String> keys() {
         return hosts.all().stream()
                 .map(host -> host.run("wg", "show", "skepwg", "public-key").expectSuccess())
                 .toList();
     }
 
-    private static void awaitTicks(String description) {
+    private void awaitTicks(String description) {
         int ticksSoFar = ticks();
         SwarmFixture.eventually("the connection " + description, () -> ticks() > ticksSoFar + 10);
     }
 
-    private static int ticks() {
+    private int ticks() {
         Result received = execInTask("sink.1", "wc -l /tmp/got");
         return received.status() == 0 ? Integer.parseInt(received.out().split(" ")[0]) : 0;
     }
 
-    private static Result execInTask(String task, String line) {
+    private Result execInTask(String task, String line) {
         return swarm.anyManager().skep("task exec " + task + " sh -c '" + line + "'");
     }
 }

@@ -1,5 +1,8 @@
 package org.skep.itests.cluster;
 
+import org.junit.jupiter.api.AfterAll;
+import static org.skep.api.testing.Requirement.DOCKERD_28;
+import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -13,17 +16,24 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests standalone containers, started with {@code docker run}, on attachable overlay networks. */
-class AttachableNetworksIT {
+abstract class AttachableNetworkCases extends SharedSwarmCases {
 
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(2).withEngines();
 
-    private static SwarmFixture swarm;
+
+    AttachableNetworkCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
+    }
+
+    @AfterAll
+    void cleanUp() {
+        for (VirtualHost host : hosts.all()) {
+            docker(host, "rm --force db left right late plain stranger");
+        }
+        resetSwarm();
+    }
 
     @BeforeAll
-    static void createSwarm() {
-        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
-        swarm = SwarmFixture.of(hosts.all(), List.of());
+    void createNetworks() {
         swarm.skep("network create -d overlay --attachable front");
         swarm.skep("service create --name web --replicas 2 --network front web:v1");
         swarm.awaitRunning("web", 2);
@@ -90,12 +100,16 @@ class AttachableNetworksIT {
     }
 
     @Test
+    @Requires(DOCKERD_28)
     void firstLookupResolvesServiceOnSecondNetwork() {
         VirtualHost one = hosts.get(1);
         swarm.skep("network create -d overlay --attachable aa");
         SwarmFixture.eventually(
                 "aa is on the host", () -> docker(one, "network inspect aa").status() == 0);
-        assertThat(runThroughApi(one, "--network aa --network front busybox wget -qO- http://web/")
+        // Older clients would select an API version that allows only one network.
+        String command = "env DOCKER_API_VERSION=1.44 docker --host unix://" + one.state().resolve("docker.sock")
+                + " run --rm --network aa --network front busybox wget -qO- http://web/";
+        assertThat(one.run(command.split(" "))
                         .expectSuccess())
                 .startsWith("web v1 on ");
     }

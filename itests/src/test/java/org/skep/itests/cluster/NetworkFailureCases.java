@@ -1,5 +1,6 @@
 package org.skep.itests.cluster;
 
+import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
@@ -21,21 +22,17 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests service traffic while daemons, engines, hosts and links fail. */
-class NetworkFailuresIT {
+abstract class NetworkFailureCases extends SharedSwarmCases {
 
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(3).withEngines();
 
-    private static SwarmFixture swarm;
 
-    @BeforeAll
-    static void createSwarm() {
-        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
-        swarm = SwarmFixture.of(hosts.all(), List.of());
+
+    NetworkFailureCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
     }
 
     /** Deploys a service with one task per host, and a client task on each host. */
-    private static void deployServices() {
+    private void deployServices() {
         swarm.skep("network create -d overlay --subnet 192.168.100.0/24 net");
         swarm.skep("service create --detach --name web --replicas 3 --network net --publish 8080:80"
                 + TrafficGenerator.HEALTH_CHECK + TrafficGenerator.SERVER_TASK);
@@ -48,7 +45,7 @@ class NetworkFailuresIT {
      * Waits until this many tasks respond without failures, both by service name on every host and at every published
      * address.
      */
-    private static void awaitService(int tasks) {
+    private void awaitService(int tasks) {
         for (VirtualHost host : hosts.all()) {
             awaitResponses(host, tasks);
         }
@@ -56,23 +53,21 @@ class NetworkFailuresIT {
     }
 
     /** Looks up the client container on each attempt, because a restarted host may still report its old container. */
-    private static void awaitResponses(VirtualHost from, int tasks) {
+    private void awaitResponses(VirtualHost from, int tasks) {
         TrafficGenerator.awaitResponses(command -> clientTask(from).command(command), "tcp", List.of("web:80"), tasks);
     }
 
-    private static TaskContainer clientTask(VirtualHost host) {
+    private TaskContainer clientTask(VirtualHost host) {
         return TaskContainer.on(swarm, "box", host);
     }
 
-    private static List<String> publishedAddresses() {
+    private List<String> publishedAddresses() {
         return hosts.all().stream().map(host -> host.address() + ":8080").toList();
     }
 
     @AfterEach
     void cleanUp() {
-        hosts.restoreAll();
-        swarm.awaitHealthy();
-        swarm.removeAllServices();
+        resetSwarm();
     }
 
     @Test
@@ -106,7 +101,7 @@ class NetworkFailuresIT {
     }
 
     /** Returns the log lines in which a leader has marked a node as down. */
-    private static List<String> downNodeReports() {
+    private List<String> downNodeReports() {
         return hosts.all().stream()
                 .flatMap(host -> host.skepd().log().lines())
                 .filter(line -> line.matches(".*Node \\w+ is down"))
@@ -146,7 +141,7 @@ class NetworkFailuresIT {
         swarm.skep("service scale --detach web=5");
         swarm.awaitRunning("web", 5);
         swarm.skep("service update --detach --env-add MODE=new --update-order start-first --update-parallelism 2"
-                + " --update-monitor 0s web");
+                + " --update-monitor 100ms web");
         swarm.skep("service wait web --for updated --timeout 60s");
         assertThat(updateTraffic.stop().failures()).isEmpty();
 

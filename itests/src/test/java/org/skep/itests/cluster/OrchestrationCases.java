@@ -1,5 +1,6 @@
 package org.skep.itests.cluster;
 
+import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -22,36 +23,30 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests everyday service operations with containers on three managers. */
-class OrchestrationIT {
+abstract class OrchestrationCases extends SharedSwarmCases {
 
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(3);
 
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(3).withEngines();
 
-    private static SwarmFixture swarm;
 
-    @BeforeAll
-    static void createSwarm() {
-        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
-        swarm = SwarmFixture.of(hosts.all(), List.of());
+
+    OrchestrationCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
     }
 
     @AfterEach
     void cleanUp() {
-        hosts.restoreAll();
-        swarm.awaitHealthy();
-        swarm.removeAllServices();
+        resetSwarm();
     }
 
-    private static Map<String, Long> tasksByNode(String service) {
+    private Map<String, Long> tasksByNode(String service) {
         return swarm.runningTasks(service).stream()
                 .collect(Collectors.groupingBy(task -> task.replaceAll(".*@", ""), Collectors.counting()));
     }
 
     @Test
     void execRunsInTasksOnEveryNode() {
-        swarm.skep("service create --name box --mode global --stop-signal KILL --hostname '{{.Node.Hostname}}'"
+        swarm.skep("service create --update-monitor 100ms --name box --mode global --stop-signal KILL --hostname '{{.Node.Hostname}}'"
                 + " busybox sleep 100000");
         List<List<String>> tasks = SwarmFixture.table(hosts.get(1), "service ps --no-trunc box", "ID", "Node");
 
@@ -83,7 +78,7 @@ class OrchestrationIT {
 
     @Test
     void combinesLogsOfAllTasksInTimeOrder() {
-        swarm.skep("service create --name clock --mode global --stop-signal KILL busybox"
+        swarm.skep("service create --update-monitor 100ms --name clock --mode global --stop-signal KILL busybox"
                 + " sh -c 'for i in $(seq 200); do echo tick $i; usleep 5000; done; sleep 100000'");
         SwarmFixture.eventually(
                 "all log lines have arrived",
@@ -106,7 +101,7 @@ class OrchestrationIT {
 
     @Test
     void rollsBackToRevisionInHistory() {
-        swarm.skep("service create --name web --replicas 2 --update-monitor 0s --rollback-monitor 0s web:v1");
+        swarm.skep("service create --name web --replicas 2 --update-monitor 100ms --rollback-monitor 100ms web:v1");
         swarm.skep("service update --image web:v2 web");
         swarm.skep("service update --replicas 3 --env-add MODE=x web");
         swarm.skep("service wait web --for converged --timeout 60s");
@@ -163,7 +158,7 @@ class OrchestrationIT {
     }
 
     /** @return the leader that was killed during the update */
-    private static VirtualHost killLeaderDuringUpdate() {
+    private VirtualHost killLeaderDuringUpdate() {
         swarm.skep("service update --detach --image web:v2 web");
         SwarmFixture.eventually("the first task is updated", () -> swarm.skep(
                         "service ps --filter desired-state=running --format '{{.Image}}' web")
@@ -182,7 +177,7 @@ class OrchestrationIT {
 
     @Test
     void rebalancesTasksToPreviouslyDrainedNode() {
-        swarm.skep("service create --name web --replicas 6 --stop-signal KILL web:v1");
+        swarm.skep("service create --update-monitor 100ms --name web --replicas 6 --stop-signal KILL web:v1");
         swarm.skep("node update --availability drain host3");
         swarm.awaitRunning("web", 6, hosts.get(3));
         swarm.skep("node update --availability active host3");
@@ -209,13 +204,13 @@ class OrchestrationIT {
         SwarmFixture.eventually(
                 "the task history is limited",
                 () -> swarm.skep("service ps -q crash").lines().count() <= 6);
-        swarm.skep("service update --args 'sleep 100000' --stop-signal KILL crash");
+        swarm.skep("service update --update-monitor 100ms --args 'sleep 100000' --stop-signal KILL crash");
         swarm.awaitRunning("crash", 1);
     }
 
     @Test
     void restartsTasksImmediatelyAfterShortHostReboot() {
-        swarm.skep("service create --name web --replicas 6 --restart-delay 10m --stop-signal KILL web:v1");
+        swarm.skep("service create --update-monitor 100ms --name web --replicas 6 --restart-delay 10m --stop-signal KILL web:v1");
         VirtualHost host = swarm.followers().get(0);
         host.powerOff();
         host.powerOn();
@@ -228,7 +223,7 @@ class OrchestrationIT {
     @Test
     void startFirstFallsBackToStopFirstIfTasksCannotFit() {
         swarm.skep(
-                "service create --name web --mode global --update-order start-first --update-monitor 0s --update-delay 1s"
+                "service create --name web --mode global --update-order start-first --update-monitor 100ms --update-delay 1s"
                         + " --publish mode=host,published=8081,target=80 --stop-signal KILL web:v1");
         swarm.skep("service update --detach --image web:v2 web");
         SwarmFixture.eventually("service explain reports the fallback", () -> swarm.skep("service explain web")
@@ -281,7 +276,7 @@ class OrchestrationIT {
     }
 
     /** Suspends the leader during the batch until it is replaced, as can happen on an overloaded machine. */
-    private static void runWhileTheLeaderStalls(String batch) {
+    private void runWhileTheLeaderStalls(String batch) {
         VirtualHost leader = swarm.leader();
         List<VirtualHost> others =
                 hosts.all().stream().filter(host -> host != leader).toList();

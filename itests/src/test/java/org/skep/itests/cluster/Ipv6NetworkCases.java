@@ -17,23 +17,13 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests published ports and dual-stack overlay networks on hosts with IPv6. */
-class Ipv6NetworksIT {
+abstract class Ipv6NetworkCases extends SharedSwarmCases {
 
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(2).withEngines();
 
-    private static SwarmFixture swarm;
 
-    @BeforeAll
-    static void createSwarm() {
-        hosts.runExternally(new byte[0], "ip", "addr", "add", "fd77::fe/64", "dev", "lan", "nodad")
-                .expectSuccess();
-        for (VirtualHost host : hosts.all()) {
-            host.run("ip", "addr", "add", address(host) + "/64", "dev", "eth0", "nodad")
-                    .expectSuccess();
-            host.skepd().options("--runtime", "docker");
-        }
-        swarm = SwarmFixture.of(hosts.all(), List.of());
+
+    Ipv6NetworkCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
     }
 
     @AfterEach
@@ -41,17 +31,6 @@ class Ipv6NetworksIT {
         swarm.removeAllServices();
     }
 
-    @AfterAll
-    static void leaveSwarm() {
-        if (swarm != null) {
-            swarm.leaveAndStop();
-            for (VirtualHost host : hosts.all()) {
-                assertThat(host.run("nft", "list", "tables").expectSuccess())
-                        .as("network leftovers on " + host)
-                        .doesNotContain("skep");
-            }
-        }
-    }
 
     @Test
     void publishedPortIsReachableAtEveryHostAddress() {
@@ -72,7 +51,7 @@ class Ipv6NetworksIT {
     @Test
     void tasksReachEachOtherOverIpv4AndIpv6() {
         swarm.skep("network create -d overlay --ipv6 --subnet fd50::/64 dual");
-        swarm.skep("service create --name web --replicas 2 --network dual web:v1");
+        swarm.skep("service create -d --name web --replicas 2 --network dual web:v1");
         swarm.skep("service create --name client --mode global --network dual --stop-signal KILL busybox sleep 100000");
         swarm.awaitRunning("web", 2);
         swarm.awaitRunning("client", 2);
@@ -100,11 +79,11 @@ class Ipv6NetworksIT {
                 () -> swarm.anyManager().skep("network rm dual").status() == 0);
     }
 
-    private static String address(VirtualHost host) {
+    static String address(VirtualHost host) {
         return "fd77::" + host.number();
     }
 
-    private static Set<String> responses(String address, int port) {
+    private Set<String> responses(String address, int port) {
         return IntStream.range(0, 4)
                 .mapToObj(i -> hosts.runExternally(
                                 new byte[0], "curl", "-sf", "-m", "5", "http://[" + address + "]:" + port + "/")
@@ -114,7 +93,7 @@ class Ipv6NetworksIT {
     }
 
     /** Returns the IPv6 addresses that a task resolves for the name. */
-    private static List<String> resolveIpv6(String name) {
+    private List<String> resolveIpv6(String name) {
         return execInClient("nslookup -type=aaaa " + name)
                 .expectSuccess()
                 .lines()
@@ -123,7 +102,7 @@ class Ipv6NetworksIT {
                 .toList();
     }
 
-    private static Result execInClient(String line) {
+    private Result execInClient(String line) {
         String task = swarm.skep("service ps -q client").lines().findFirst().orElseThrow();
         return swarm.anyManager().skep("task exec " + task + " sh -c '" + line + "'");
     }

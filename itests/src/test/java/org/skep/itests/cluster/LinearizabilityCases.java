@@ -1,5 +1,6 @@
 package org.skep.itests.cluster;
 
+import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -17,16 +18,13 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** The Control API is linearizable across all managers, even during faults. */
-class LinearizabilityIT {
+abstract class LinearizabilityCases extends SharedSwarmCases {
 
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(3);
 
-    private static SwarmFixture swarm;
 
-    @BeforeAll
-    static void createSwarm() {
-        swarm = SwarmFixture.of(hosts.all(), List.of());
+
+    LinearizabilityCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package org.skep.itests.cluster;
 
+import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -20,18 +21,15 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests the plug-ins that extend the managers: alerts, the example autoscaler and scheduled jobs. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class ExtensionsIT {
+abstract class ExtensionCases extends SharedSwarmCases {
 
     private static final String SCHEDULE_TRIGGER = "schedule ";
 
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(3);
 
-    private static SwarmFixture swarm;
 
-    @BeforeAll
-    static void createSwarm() {
-        swarm = SwarmFixture.of(hosts.all(), List.of());
+
+    ExtensionCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
     }
 
     /** Runs first, because the other tests cause alerts. */
@@ -76,7 +74,7 @@ class ExtensionsIT {
         swarm.skep("service rm tick report broken");
     }
 
-    private static void assertOnlyServiceRunStartsAJob() {
+    private void assertOnlyServiceRunStartsAJob() {
         int distantMinute = LocalTime.now(ZoneOffset.UTC).plusMinutes(30).getMinute();
         swarm.skep("service create --name report --schedule '" + distantMinute + " * * * *' any echo report-written");
         swarm.skep("service update --env-add VERSION=2 report");
@@ -99,7 +97,7 @@ class ExtensionsIT {
                 .contains("report-written"));
     }
 
-    private static void assertFailedRunIsReported() {
+    private void assertFailedRunIsReported() {
         swarm.skep("service create --name broken --on-demand any false");
         assertThat(swarm.anyManager()
                         .skep("service run --wait broken")
@@ -109,7 +107,7 @@ class ExtensionsIT {
     }
 
     /** Returns the triggers of all listed runs, once a run that was due after the given time has succeeded. */
-    private static Optional<List<String>> triggersIfSucceededAfter(Instant time) {
+    private Optional<List<String>> triggersIfSucceededAfter(Instant time) {
         List<List<String>> runs = SwarmFixture.table(swarm.anyManager(), "service runs tick", "Trigger", "State");
         boolean succeeded = runs.stream()
                 .filter(run -> run.get(1).equals("Succeeded"))

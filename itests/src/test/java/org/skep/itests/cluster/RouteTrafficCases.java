@@ -1,5 +1,6 @@
 package org.skep.itests.cluster;
 
+import org.junit.jupiter.api.AfterAll;
 import static org.skep.api.testing.Requirement.HAPROXY;
 import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,20 +19,24 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Follows a bad release through the counts, the access log and the history, and then loses the leader. */
 @Requires(HAPROXY)
-class RouteTrafficIT {
-
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(3).withEngines();
+abstract class RouteTrafficCases extends SharedSwarmCases {
 
     private static final String SITE = "shop.test";
     private static final String UI = "http://127.0.0.1:8023";
 
-    private SwarmFixture swarm;
+
+
+    RouteTrafficCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
+    }
+
+    @AfterAll
+    void cleanUp() {
+        resetSwarm();
+    }
 
     @Test
     void everyManagerShowsWhichSiteFailsAndKeepsItsHistory() {
-        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
-        swarm = SwarmFixture.of(hosts.all(), List.of());
         VirtualHost leader = swarm.leader();
         VirtualHost follower = swarm.followers().get(0);
         swarm.skep("service create --detach --name web --route " + SITE + ":80,tls=off" + " --route " + SITE
@@ -64,7 +69,7 @@ class RouteTrafficIT {
         survivesTheLossOfTheLeader(leader, follower);
     }
 
-    private static String status(VirtualHost node, String path, String... options) {
+    private String status(VirtualHost node, String path, String... options) {
         List<String> command =
                 new ArrayList<>(List.of("curl", "-s", "--noproxy", "*", "--max-time", "30", "--path-as-is"));
         command.addAll(List.of("-o/dev/null", "-w%{http_code}", "-HHost: " + SITE, "http://" + node.address() + path));

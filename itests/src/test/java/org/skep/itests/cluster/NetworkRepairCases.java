@@ -14,41 +14,26 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests how firewall interference with overlay networks is diagnosed and repaired. */
-class NetworkRepairIT {
+abstract class NetworkRepairCases extends SharedSwarmCases {
 
     private static final String BLOCK_VXLAN_RULE =
             "table ip wall { chain early { type filter hook prerouting priority -400; udp dport 4789 drop; }; }";
 
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(2).withEngines();
 
-    private static SwarmFixture swarm;
+
+    NetworkRepairCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
+    }
 
     @BeforeAll
-    static void createSwarm() {
-        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
-        swarm = SwarmFixture.of(hosts.all().subList(0, 1), hosts.all().subList(1, 2));
+    void createNetworks() {
         swarm.skep("network create -d overlay front");
-        swarm.skep("service create --name web --replicas 2 --replicas-max-per-node 1 --network front"
+        swarm.skep("service create --update-monitor 100ms --name web --replicas 2 --replicas-max-per-node 1 --network front"
                 + " --publish 8080:80 web:v1");
         swarm.awaitRunning("web", 2);
-        hosts.all().forEach(NetworkRepairIT::awaitResponse);
+        hosts.all().forEach(this::awaitResponse);
     }
 
-    /** A host that leaves the swarm removes all its overlay network state. */
-    @AfterAll
-    static void leaveSwarm() {
-        if (swarm != null) {
-            swarm.leaveAndStop();
-            for (VirtualHost host : hosts.all()) {
-                assertThat(host.run("sh", "-c", "nft list tables; ip -br link; iptables -S")
-                                .expectSuccess())
-                        .as("network leftovers on " + host)
-                        .doesNotContainIgnoringCase("skep")
-                        .doesNotContainPattern("\\bs[bv]\\d+");
-            }
-        }
-    }
 
     @Test
     void networkCheckDetectsBlockingFirewall() {
@@ -77,11 +62,11 @@ class NetworkRepairIT {
                         && swarm.skep("task exec web.1 wget -qO- http://web/").startsWith("web v1"));
     }
 
-    private static Result check() {
+    private Result check() {
         return swarm.anyManager().skep("network check front");
     }
 
-    private static void awaitResponse(VirtualHost host) {
+    private void awaitResponse(VirtualHost host) {
         SwarmFixture.eventually(
                 host + " responds",
                 () -> hosts.runExternally(new byte[0], "curl", "-sf", "-m", "2", url(host))

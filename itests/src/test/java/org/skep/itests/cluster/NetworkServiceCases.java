@@ -1,5 +1,6 @@
 package org.skep.itests.cluster;
 
+import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -23,7 +24,7 @@ import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests service discovery, load balancing, and the client addresses that tasks see. */
-class NetworkServicesIT {
+abstract class NetworkServiceCases extends SharedSwarmCases {
 
     private static final int TRAFFIC_SECONDS = Integer.getInteger("skep.connections.seconds", 3);
     private static final String EXTERNAL_CLIENT_ADDRESS = "10.77.0.254";
@@ -33,15 +34,11 @@ class NetworkServicesIT {
             + "while ($peer = recv $server, $packet, 512, 0) {"
             + " substr($packet, 2, 2) = qq(\\x81\\x83); send $server, $packet, 0, $peer }";
 
-    @RegisterExtension
-    static final VirtualHosts hosts = VirtualHosts.of(3).withEngines();
 
-    private static SwarmFixture swarm;
 
-    @BeforeAll
-    static void createSwarm() {
-        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
-        swarm = SwarmFixture.of(hosts.all(), List.of());
+
+    NetworkServiceCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
     }
 
     @AfterEach
@@ -49,7 +46,7 @@ class NetworkServicesIT {
         swarm.removeAllServices();
     }
 
-    private static List<String> publishedAddresses(int port) {
+    private List<String> publishedAddresses(int port) {
         return hosts.all().stream().map(host -> host.address() + ":" + port).toList();
     }
 
@@ -151,7 +148,7 @@ class NetworkServicesIT {
         Process download = new ProcessBuilder(hosts.externalCommand(
                         List.of("busybox", "nc", hosts.get(2).address(), "8081")))
                 .start();
-        swarm.skep("service update --detach --force --update-monitor 0s web");
+        swarm.skep("service update --detach --force --update-monitor 100ms web");
         swarm.skep("service wait web --for updated --timeout 60s");
         List<String> lines = new String(download.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
                 .lines()
