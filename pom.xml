@@ -81,6 +81,15 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
 
+    <!-- Test JVMs run for seconds, so they start quickly instead of optimizing. -->
+    <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:MetaspaceSize=128m</argLine>
+    <!-- As in bin/skepd. Without a locale, Java supports only ASCII file names. -->
+    <test.locale>C.UTF-8</test.locale>
+
+    <!-- Error Prone and the format check -->
+    <skipChecks>false</skipChecks>
+    <spotless.check.skip>${skipChecks}</spotless.check.skip>
+
     <!-- OSGi -->
     <felix.framework.version>7.0.5</felix.framework.version>
     <felix.scr.version>2.2.18</felix.scr.version>
@@ -794,6 +803,7 @@
                 <goal>testCompile</goal>
               </goals>
               <configuration>
+                <skip>${skipChecks}</skip>
                 <compileSourceRoots>
                   <compileSourceRoot>${project.build.sourceDirectory}</compileSourceRoot>
                 </compileSourceRoots>
@@ -841,7 +851,9 @@
           <version>${surefire.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+            <environmentVariables>
+              <LC_ALL>${test.locale}</LC_ALL>
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -850,6 +862,9 @@
           <version>${surefire.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <LC_ALL>${test.locale}</LC_ALL>
+            </environmentVariables>
             <!-- By default, Failsafe honors only -DskipITs -->
             <skipTests>${skipTests}</skipTests>
           </configuration>
@@ -916,11 +931,12 @@
 
   <profiles>
     <profile>
-      <!-- Builds the distribution as fast as possible: no tests are compiled, and there is no Debian package. -->
+      <!-- Builds the distribution as fast as possible: no tests are compiled, and there are no checks and no Debian package. -->
       <id>quick</id>
       <properties>
         <skipTests>true</skipTests>
         <jdeb.skip>true</jdeb.skip>
+        <skipChecks>true</skipChecks>
       </properties>
       <build>
         <plugins>
@@ -937,6 +953,22 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- For .ci/check: only the module that has the given file runs tests and checks. -->
+      <id>unchecked</id>
+      <activation>
+        <property>
+          <name>checked.file</name>
+        </property>
+        <file>
+          <missing>${basedir}/${checked.file}</missing>
+        </file>
+      </activation>
+      <properties>
+        <skipTests>true</skipTests>
+        <skipChecks>true</skipChecks>
+      </properties>
     </profile>
     <profile>
       <!-- A module with a bnd.bnd is a bundle: its manifest and component descriptions come from annotations. -->
