@@ -18,7 +18,6 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.VolumeBackupRun;
-import org.skep.shell.commands.progress.WaitLoop;
 import org.skep.store.View;
 
 /**
@@ -26,16 +25,15 @@ import org.skep.store.View;
  *
  * @param stack {@link StackMembers#ANY_STACK} for the whole swarm
  */
-record RestoreWaiter(Swarm swarm, ManagerStore store, String stack, ProgressLines progress) {
+record RestoreWaiter(Swarm swarm, ManagerStore store, String stack, ProgressLines progress, Poller poller) {
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration MONITOR_PERIOD = Duration.ofSeconds(5);
     private static final String DETACHED = "The restore continues. \"service ps\" shows what the services wait for.";
 
     /** @param snapshots the volumes that the restore replaces */
     void await(List<PendingVolume> snapshots) throws InterruptedException {
-        List<PendingVolume> failed = WaitLoop.every(POLL_INTERVAL, () -> showVolumes(snapshots))
+        List<PendingVolume> failed = poller.poll(() -> showVolumes(snapshots))
                 .detachedMessage(DETACHED)
                 .until(pending -> pending.stream().allMatch(PendingVolume::keepsFailing));
         View view = store.localView();
@@ -44,8 +42,7 @@ record RestoreWaiter(Swarm swarm, ManagerStore store, String stack, ProgressLine
                         undecided(new DataInventory(view).volumes().filter(volume -> new StackMembers(stack, view)
                                 .includes(volume.getSpec().getAnnotations()))))
                 .toList());
-        requireNone(WaitLoop.every(POLL_INTERVAL, this::monitorServices)
-                .timeout(START_TIMEOUT)
+        requireNone(poller.poll(this::monitorServices, START_TIMEOUT)
                 .detachedMessage(DETACHED)
                 .until(List::isEmpty));
     }
@@ -95,9 +92,7 @@ record RestoreWaiter(Swarm swarm, ManagerStore store, String stack, ProgressLine
 
     /** A task without a health check may exit soon after its start, when it reads the restored data. */
     private List<String> monitorServices() throws InterruptedException {
-        return WaitLoop.every(POLL_INTERVAL, this::showServices)
-                .timeout(MONITOR_PERIOD)
-                .until(waiting -> !waiting.isEmpty());
+        return poller.poll(this::showServices, MONITOR_PERIOD).until(waiting -> !waiting.isEmpty());
     }
 
     /** Describes the services that do not run yet. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -38,6 +39,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.stack.StackChange;
+import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.completion.BackupTargetNames;
 import org.skep.shell.commands.completion.StackNames;
@@ -94,9 +96,10 @@ public final class StackRestore implements ShellCommand {
     private final Swarm swarm;
     private final ManagerStore store;
     private final Control control;
-    private final NodeDisk disk;
+    private final Function<StoredBackupTarget, Target> targets;
     private final NodeQueries queries;
     private final Features features;
+    private final Poller poller;
 
     @Activate
     public StackRestore(
@@ -106,12 +109,24 @@ public final class StackRestore implements ShellCommand {
             @Reference NodeDisk disk,
             @Reference NodeQueries queries,
             @Reference Features features) {
+        this(swarm, store, control, disk::target, queries, features, Poller.REAL_TIME);
+    }
+
+    StackRestore(
+            Swarm swarm,
+            ManagerStore store,
+            Control control,
+            Function<StoredBackupTarget, Target> targets,
+            NodeQueries queries,
+            Features features,
+            Poller poller) {
         this.swarm = swarm;
         this.store = store;
         this.control = control;
-        this.disk = disk;
+        this.targets = targets;
         this.queries = queries;
         this.features = features;
+        this.poller = poller;
     }
 
     @Override
@@ -119,7 +134,7 @@ public final class StackRestore implements ShellCommand {
         NameValidator.checkNotBlank("stack", stack);
         SwarmView view = swarm.view();
         String name = SwarmBackupToTarget.targetName(targetName, view);
-        Target target = disk.target(new BackupTargets(store.localView()).get(name));
+        Target target = targets.apply(new BackupTargets(store.localView()).get(name));
         UnfinishedUpdates updates;
         try {
             updates = new UnfinishedUpdates(target.open(target.backupsOf(view.id()), backupId));
@@ -155,7 +170,7 @@ public final class StackRestore implements ShellCommand {
         }
         // This manager's copy has the change after this call.
         swarm.view();
-        new RestoreWaiter(swarm, store, stack, progress).await(volumes);
+        new RestoreWaiter(swarm, store, stack, progress, poller).await(volumes);
         changes.stream().filter(StackChange::hasAfter).forEach(this::requireInEffect);
         return Outcome.text("Stack " + stack + " is restored to " + backup);
     }
@@ -216,7 +231,7 @@ public final class StackRestore implements ShellCommand {
     private static void check(Target target, PendingVolume volume, ProgressLines progress) throws InterruptedException {
         progress.show("volume " + volume.name() + ": ", "checking the snapshot");
         try {
-            target.volume(volume.name()).read(volume.snapshot());
+            target.checkSnapshot(volume.name(), volume.snapshot());
         } catch (SkepException e) {
             throw RestorePlan.unreadable(volume, e, "choose an earlier backup with --backup");
         }

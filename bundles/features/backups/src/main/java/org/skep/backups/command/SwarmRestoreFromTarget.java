@@ -86,7 +86,7 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
         if (request.dryRun() || options.detach()) {
             return Outcome.done();
         }
-        new RestoreWaiter(swarm, store, StackMembers.ANY_STACK, new ProgressLines(session))
+        new RestoreWaiter(swarm, store, StackMembers.ANY_STACK, new ProgressLines(session), Poller.REAL_TIME)
                 .await(PendingVolume.all(store.localView()));
         return Outcome.text(
                 options.rehearse()

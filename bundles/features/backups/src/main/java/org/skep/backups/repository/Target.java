@@ -32,7 +32,7 @@ import org.skep.volumes.restic.ResticRepository;
  *
  * The series of such a snapshot is the ID of the swarm.
  */
-public final class Target {
+public class Target {
 
     public static final String IMAGES = "images";
     public static final String PLUGINS = "files";
@@ -57,6 +57,11 @@ public final class Target {
 
     public ResticRepository volume(String name) {
         return new ResticRepository("restic", ResticRepository.cache(stateDir), stored, name);
+    }
+
+    /** Fails unless all data of a volume's snapshot is readable. */
+    public void checkSnapshot(String volume, String snapshot) throws InterruptedException {
+        volume(volume).read(snapshot);
     }
 
     /** restic keeps a damaged file in its cache, even after the repository was repaired. */
