@@ -85,5 +85,10 @@
       <artifactId>org.skep.testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.node</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

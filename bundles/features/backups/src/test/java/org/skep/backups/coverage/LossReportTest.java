@@ -1,0 +1,141 @@
+package org.skep.backups.coverage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.backups.SampleServices.service;
+
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.skep.api.monitor.Cell;
+import org.skep.backups.SimulatedSwarm;
+import org.skep.backups.coverage.LossReport.Line;
+import org.skep.backups.state.Job;
+import org.skep.backups.state.Retention;
+import org.skep.backups.state.SavedState;
+import org.skep.protocol.Mount;
+import org.skep.protocol.ServiceSpec;
+
+class LossReportTest {
+
+    private static final String STATE = "state, images and plug-ins";
+    private static final String VOLUME = "volume uploads";
+
+    private final SimulatedSwarm swarm = SimulatedSwarm.create();
+
+    @BeforeEach
+    void deploy() throws InterruptedException {
+        swarm.join("host1");
+        swarm.deploy(service("web", "app:1", "uploads"));
+    }
+
+    @AfterEach
+    void close() {
+        swarm.close();
+    }
+
+    private Line line(String data) {
+        return swarm.lossReport().lines().stream()
+                .filter(line -> line.data().equals(data))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns the loss that the report must show for the new backup. */
+    private String backUp() throws InterruptedException {
+        String loss = "Changes since " + swarm.backUp().state().madeAt();
+        swarm.settle();
+        return loss;
+    }
+
+    private void saveOnlyTheState(String target) throws InterruptedException {
+        swarm.plugin.update(tx -> tx.put(SavedState.TYPE, target, new SavedState(target, "s3:bucket", swarm.now(), 0)));
+    }
+
+    private void recordResult(Job job, String... problems) throws InterruptedException {
+        swarm.plugin.update(tx -> tx.put(
+                Job.RESULT, job.key(), new Job.Result(job, "run", swarm.now(), "", List.of(problems), List.of())));
+    }
+
+    @Test
+    void everythingIsLostUntilTheFirstBackup() throws InterruptedException {
+        assertThat(swarm.lossReport().lines())
+                .containsExactly(
+                        new Line(
+                                STATE,
+                                Cell.State.BAD,
+                                "Everything",
+                                "run \"swarm backup --target NAME --schedule @daily\""),
+                        new Line(VOLUME, Cell.State.BAD, "Everything", "not in a backup yet"));
+
+        String loss = backUp();
+        assertThat(swarm.lossReport().lines())
+                .containsExactly(
+                        new Line(STATE, Cell.State.GOOD, loss, "in target offsite, if /backups outlives the hosts"),
+                        new Line(VOLUME, Cell.State.GOOD, loss, "100B"));
+    }
+
+    @Test
+    void flagsAVolumeThatTheNewestBackupDidNotSave() throws InterruptedException {
+        String loss = backUp();
+        saveOnlyTheState(SimulatedSwarm.TARGET);
+        assertThat(line(VOLUME)).isEqualTo(new Line(VOLUME, Cell.State.BAD, loss, "100B"));
+
+        swarm.settle();
+        saveOnlyTheState("other");
+        assertThat(line(STATE).details()).isEqualTo("in target other");
+        assertThat(line(VOLUME).health()).isEqualTo(Cell.State.BAD);
+    }
+
+    @Test
+    void flagsALiveCopyOfADatabaseAndListsBindMounts() throws InterruptedException {
+        ServiceSpec.Builder db = service("db", "postgres:17", "rows");
+        db.getTaskBuilder()
+                .getContainerBuilder()
+                .addMountsBuilder()
+                .setType(Mount.Type.BIND)
+                .setSource("/srv")
+                .setTarget("/srv");
+        swarm.deploy(db);
+        backUp();
+
+        assertThat(line("volume rows").health()).isEqualTo(Cell.State.BAD);
+        assertThat(line("volume rows").details()).contains("looks like a database");
+        assertThat(swarm.lossReport().lines())
+                .contains(new Line("bind mount /srv", Cell.State.IDLE, "Not covered", "used by service db"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Job.Kind.class)
+    void flagsAFailedJobUntilTheJobSucceeds(Job.Kind kind) throws InterruptedException {
+        Job job = new Job(kind, SimulatedSwarm.TARGET);
+        backUp();
+        recordResult(job, "a file is missing");
+        assertThat(line(STATE).health()).isEqualTo(Cell.State.BAD);
+        assertThat(line(STATE).details()).contains("FAILED");
+        assertThat(swarm.lossReport().jobs().get(0)).contains(job + " failed: a file is missing");
+
+        recordResult(job);
+        assertThat(line(STATE).health()).isEqualTo(Cell.State.GOOD);
+        assertThat(swarm.lossReport().jobs().get(0)).contains(job + " succeeded: " + swarm.now());
+    }
+
+    @Test
+    void showsTheNextRestoreTest() throws InterruptedException {
+        Job job = new Job(Job.Kind.VERIFY, SimulatedSwarm.TARGET);
+        backUp();
+        assertThat(swarm.lossReport().jobs())
+                .containsExactly("The restore test of target offsite has no result yet. No schedule is set.");
+
+        Instant due = swarm.now().plusSeconds(60);
+        swarm.plugin.update(
+                tx -> tx.put(Job.SETTINGS, job.key(), new Job.Settings(job, "@daily", "", Retention.KEEP_ALL, due)));
+        assertThat(swarm.lossReport().jobs().get(0)).contains("Next run (@daily): " + due);
+
+        swarm.plugin.update(tx -> tx.put(Job.RUN, job.key(), Job.Run.queued(job, Retention.KEEP_ALL, due)));
+        assertThat(swarm.lossReport().jobs().get(0)).contains("A run is in progress");
+    }
+}
