@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -122,13 +123,11 @@ class TlsListenerTest {
     void rejectsOtherClients() throws Exception {
         Map<String, String> files = issueCertificate("alice");
         ApiCertificates other = new LocalApiCertificates(config(Files.createDirectory(state.resolve("other"))));
-        Map<String, String> foreign = Map.of(
-                "ca.pem",
-                files.get("ca.pem"),
-                "cert.pem",
-                other.issue("alice").files().get("cert.pem"),
-                "key.pem",
-                files.get("key.pem"));
+        // The certificate is registered and matches its key, so only its CA can be the reason for a rejection.
+        ApiCertificates.Issued issued = other.issue("alice");
+        users.addCertificate("alice", issued.certificate());
+        Map<String, String> foreign = new HashMap<>(issued.files());
+        foreign.put("ca.pem", files.get("ca.pem"));
 
         assertThatThrownBy(() -> request(foreign, TLS_13)).isInstanceOf(IOException.class);
         assertThatThrownBy(() -> request(Map.of("ca.pem", files.get("ca.pem")), TLS_13))
@@ -139,6 +138,12 @@ class TlsListenerTest {
             String answer = new String(plain.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
             assertThat(answer).doesNotContain("HTTP");
         }
+
+        certificates.trustSwarm(
+                bytes(issued.files(), "ca.pem"), Files.readAllBytes(state.resolve("other/api/ca-key.pem")));
+        assertThat(request(foreign, TLS_13))
+                .as("the same client after its CA is trusted")
+                .isEqualTo(ACCEPTED);
     }
 
     @Test
