@@ -10,35 +10,35 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.Distribution;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
-/** Stops all feature bundles of a running swarm in the middle of a volume's move, and starts them again. */
+/** Stops the feature bundles of a running swarm in the middle of a volume's move, and starts them again. */
 class FeatureBundlesIT {
 
-    /** One command of each bundle. */
-    private static final Map<String, String> COMMANDS = Map.of(
-            "org.skep.backups",
-            "swarm backup --status",
-            "org.skep.volumes",
-            "volume snapshots data",
-            "org.skep.plugin.host",
-            "plugin ps org.skep.jobs",
-            "org.skep.logs",
-            "service logs db",
-            "org.skep.events",
-            "events --until 0s",
-            "org.skep.migration",
-            "swarm migrate --dry-run",
-            "org.skep.compose.projects",
-            "compose ls",
-            "org.skep.provisioning",
-            "node rm --wipe host2",
-            "org.skep.builds",
-            "stack deploy --build shop -");
+    /** The core's commands require {@code images}. The test uses {@code alerts} as a plug-in that has lost its host. */
+    private static final Set<String> NOT_STOPPED = Set.of("org.skep.images", "org.skep.alerts");
+
+    /** One command of each stopped bundle that has commands. */
+    private static final Map<String, String> COMMANDS = Map.ofEntries(
+            Map.entry("org.skep.backups", "swarm backup --status"),
+            Map.entry("org.skep.volumes", "volume snapshots data"),
+            Map.entry("org.skep.plugin.host", "plugin ps org.skep.jobs"),
+            Map.entry("org.skep.logs", "service logs db"),
+            Map.entry("org.skep.events", "events --until 0s"),
+            Map.entry("org.skep.migration", "swarm migrate --dry-run"),
+            Map.entry("org.skep.compose.projects", "compose ls"),
+            Map.entry("org.skep.provisioning", "node rm --wipe host2"),
+            Map.entry("org.skep.builds", "stack deploy --build shop -"),
+            Map.entry("org.skep.git", "stack sync shop"),
+            Map.entry("org.skep.releases", "service promote db"),
+            Map.entry("org.skep.history", "service top --history db"),
+            Map.entry("org.skep.jobs", "service runs db"));
 
     private static final String HELD_RSYNC = "sleep 90077";
 
@@ -55,7 +55,8 @@ class FeatureBundlesIT {
         worker.engine()
                 .docker("run", "--rm", "--network", "none", "-v", "data:/d", "busybox", "sh", "-c", "echo 1 >/d/rows")
                 .expectSuccess();
-        swarm.skep("service create -q --name db --mount src=data,dst=/d --stop-signal KILL busybox sleep 9999");
+        swarm.skep(
+                "service create -q --update-monitor 100ms --name db --mount src=data,dst=/d --stop-signal KILL busybox sleep 9999");
         swarm.skep("alert silence --for 1h node-down/host9");
         String silences = swarm.skep("alert silences -q");
         Set<String> tasks = swarm.awaitRunning("db", 1, manager);
@@ -85,10 +86,11 @@ class FeatureBundlesIT {
                 .as("the audit log")
                 .doesNotContain("hunter2");
         assertThat(swarm.runningTasks("db")).isEqualTo(tasks);
-        swarm.skep("service update -q --update-monitor 0s --force db");
+        swarm.skep("service update -q --update-monitor 100ms --force db");
         assertThat(swarm.awaitRunning("db", 1, manager)).isNotEqualTo(tasks);
         swarm.skep("task exec db.1 sh -c 'echo 2 >>/d/rows'");
-        swarm.skep("service create -q --name new --mount src=new,dst=/d --stop-signal KILL busybox sleep 9999");
+        swarm.skep(
+                "service create -q --update-monitor 100ms --name new --mount src=new,dst=/d --stop-signal KILL busybox sleep 9999");
 
         Files.delete(hold);
         changeBundles("start", worker, manager);
@@ -121,9 +123,20 @@ class FeatureBundlesIT {
         return hold;
     }
 
-    private static void changeBundles(String action, VirtualHost... inOrder) {
+    /** Reads the names from the source tree, so that the test includes each new feature. */
+    private static List<String> featureBundles() throws IOException {
+        try (Stream<Path> modules = Files.list(Distribution.sources().resolve("bundles/features"))) {
+            return modules.filter(module -> Files.exists(module.resolve("pom.xml")))
+                    .map(module -> "org.skep." + module.getFileName().toString().replace('-', '.'))
+                    .filter(bundle -> !NOT_STOPPED.contains(bundle))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static void changeBundles(String action, VirtualHost... inOrder) throws IOException {
         for (VirtualHost host : inOrder) {
-            COMMANDS.keySet().forEach(bundle -> host.skep("bundle " + action + " " + bundle)
+            featureBundles().forEach(bundle -> host.skep("bundle " + action + " " + bundle)
                     .expectSuccess());
         }
     }
