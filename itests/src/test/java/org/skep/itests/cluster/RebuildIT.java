@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,7 +21,10 @@ import org.skep.itests.hosts.BackgroundProcess;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
-/** Backs up {@code examples/shop} to S3 while it takes orders, destroys its three hosts, and restores it on new hosts. */
+/**
+ * Backs up {@code examples/shop} to S3 while it takes orders, destroys its three hosts, and restores it on new hosts.
+ * The backup also has a failed update, and a volume that is named after its host.
+ */
 class RebuildIT {
 
     @RegisterExtension
@@ -29,6 +34,29 @@ class RebuildIT {
     private static final String SHOP = "https://shop.localhost/";
     private static final String CERTIFICATE =
             "openssl s_client -connect 127.0.0.1:443 -servername shop.localhost </dev/null | openssl x509 -noout -fingerprint";
+
+    private static final String SHORT_MONITORING = """
+            services:
+              web: {deploy: {update_config: {monitor: 100ms}}}
+              db: {deploy: {update_config: {monitor: 100ms}}}
+            """;
+
+    private static final String APP = """
+            services:
+              crash:
+                image: busybox
+                command: %s
+                stop_signal: SIGKILL
+                network_mode: none
+                environment: {VERSION: %s}
+                deploy: {update_config: {order: start-first, monitor: 2s}}
+            """;
+
+    /** Runs on the first manager of each swarm, and records the host on which its volume was first used. */
+    private static final String AGENT = "service create -d --name agent --mode global --no-resolve-image"
+            + " --constraint node.role==manager --constraint 'node.hostname!=host2' --constraint 'node.hostname!=host3'"
+            + " --mount 'src=logs-{{.Node.Hostname}},dst=/d' -e 'NODE={{.Node.Hostname}}' --stop-signal KILL"
+            + " busybox sh -c 'test -s /d/origin || echo $NODE >/d/origin; exec sleep 90032'";
 
     private final List<VirtualHost> oldHosts = hosts.all().subList(0, 3);
     private final VirtualHost manager = hosts.get(1);
@@ -40,7 +68,14 @@ class RebuildIT {
     @Test
     void restoresOrdersAndCertificateOnNewHosts() throws IOException {
         try (S3Server s3 = S3Server.start(newWorker)) {
-            SwarmFixture swarm = deployShop();
+            SwarmFixture swarm = startSwarm();
+            swarm.skep(AGENT);
+            deployApp("sleep 90033", "v1");
+            deployShop(swarm);
+            awaitAppRelease(manager, "Succeeded");
+            deployApp("/missing", "v2");
+            awaitAppRelease(manager, "Failed");
+            swarm.awaitRunning("agent", 1);
             swarm.createSecret("password", "hunter2\n");
             swarm.createSecret("s3", S3Server.CREDENTIALS);
             swarm.skep("backup-target create offsite --password-secret password --env-secret s3 --repository "
@@ -48,24 +83,32 @@ class RebuildIT {
             s3.awaitReady();
             int ordersBefore = backUpUnderWrites();
             String certificate = shell(manager, CERTIFICATE);
-            assertThat(skep(manager, "backup-target verify offsite")).contains("and 1 volume");
+            assertThat(skep(manager, "backup-target verify offsite")).contains("and 2 volumes");
 
             for (VirtualHost host : oldHosts) {
                 host.powerOff();
                 DirectoryTree.delete(host.state());
                 DirectoryTree.delete(host.home().resolve("docker"));
             }
-            newManager.skepd().start();
             newWorker.skepd().launch();
+            newManager.skepd().start();
             Path password =
                     Files.writeString(newManager.home().resolve("password"), "hunter2\r\n", StandardCharsets.UTF_16);
             Path variables = Files.writeString(
                     newManager.home().resolve("s3.env"), "\uFEFF" + S3Server.CREDENTIALS.replace("\n", "\r\n"));
-            assertThat(skep(
-                            newManager,
-                            "swarm restore -f --repository %s --passphrase-file %s --env-file %s"
-                                    .formatted(s3.location(), password, variables)))
-                    .contains("volume shop_data", "to node host4", "its services are running");
+            String command = "swarm restore -f --repository %s --passphrase-file %s --env-file %s"
+                    .formatted(s3.location(), password, variables);
+            assertThat(skep(newManager, command + " --dry-run --nodes 2")).contains("when 2 nodes are ready");
+            CompletableFuture<String> restore = CompletableFuture.supplyAsync(() -> skep(newManager, command));
+            renameAgentVolume(restore);
+            assertThat(restore.join())
+                    .contains("volume shop_data", "to node host4", "its services are running")
+                    .contains("service app_crash: rolled back, because its update had not finished");
+            assertThat(execInTasks("agent", "cat /d/origin")).containsExactly("host1");
+            assertThat(execInTasks("app_crash", "sh -c 'echo $VERSION'")).containsExactly("v1");
+            assertThat(firstRow(newManager, "service history --no-trunc app_crash", "Change"))
+                    .startsWith("rolled back to 1");
+            awaitAppRelease(newManager, "Failed");
 
             newWorker.skepd().awaitReady();
             SwarmFixture.join(newWorker, newManager, "worker");
@@ -88,19 +131,25 @@ class RebuildIT {
         }
     }
 
-    private SwarmFixture deployShop() throws IOException {
-        Path sources = Distribution.sources();
-        String images = "sh " + sources.resolve("itests/src/test/resources/org/skep/itests/cluster/shop-images");
+    private SwarmFixture startSwarm() {
+        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
+        oldHosts.forEach(host -> host.skepd().launch());
+        String images =
+                "sh " + Distribution.sources().resolve("itests/src/test/resources/org/skep/itests/cluster/shop-images");
         // The new hosts can get the shop's image only from the backup. PostgreSQL would come from a registry.
         shell(manager, images + " python");
-        hosts.all().subList(0, 4).forEach(host -> shell(host, images + " postgres"));
-        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
-        SwarmFixture swarm = SwarmFixture.of(oldHosts, List.of());
+        hosts.all().subList(0, 4).parallelStream().forEach(host -> shell(host, images + " postgres"));
+        return SwarmFixture.of(oldHosts, List.of());
+    }
+
+    private void deployShop(SwarmFixture swarm) throws IOException {
+        Path sources = Distribution.sources();
+        Path override = Files.writeString(manager.home().resolve("monitoring.yaml"), SHORT_MONITORING);
         swarm.createSecret("shop_db_password", "database-password");
         skep(
                 manager,
-                "stack deploy --build -c %1$s/compose.yaml -c %1$s/backup.yaml shop"
-                        .formatted(sources.resolve("examples/shop")));
+                "stack deploy --build -c %1$s/compose.yaml -c %1$s/backup.yaml -c %2$s shop"
+                        .formatted(sources.resolve("examples/shop"), override));
         swarm.skep("plugin install " + sources.resolve("examples/plugin/target/org.example.scratch-1.0.0.jar"));
         Path archive = manager.home().resolve("unused.tar");
         shell(manager, "docker tag busybox unused && docker save -o " + archive + " unused");
@@ -110,7 +159,41 @@ class RebuildIT {
                 "services: {idle: {image: busybox, command: sleep 90034, stop_signal: SIGKILL}}");
         swarm.skep("compose -p tools -f " + project + " up -d");
         Files.writeString(ca, swarm.skep("certificate ca"));
-        return swarm;
+    }
+
+    private void deployApp(String command, String version) {
+        manager.skepd()
+                .shell()
+                .run("stack deploy --detach --resolve-image never app -", APP.formatted(command, version), TIMEOUT)
+                .expectSuccess();
+    }
+
+    private static void awaitAppRelease(VirtualHost host, String result) {
+        SwarmFixture.eventually(
+                "the release has the result " + result,
+                () -> firstRow(host, "stack history app", "Result").startsWith(result));
+    }
+
+    /** No new host has the name of the agent's volume, so the restore waits for these commands. */
+    private void renameAgentVolume(CompletableFuture<String> restore) {
+        SwarmFixture.awaitValue("the task names the remedy", TIMEOUT, () -> Optional.of(
+                        newManager.skep("service ps --no-trunc agent").out())
+                .filter(tasks -> restore.isDone() || tasks.contains("volume restore NEW --from logs-host1")));
+        assertThat(restore).isNotDone();
+        skep(newManager, "volume create logs-host4");
+        skep(newManager, "volume restore -f logs-host4 --from logs-host1 --target offsite --to host4");
+        skep(newManager, "volume update logs-host1 --start-empty");
+    }
+
+    private List<String> execInTasks(String service, String command) {
+        return SwarmFixture.runningTasks(newManager, service).stream()
+                .map(task -> skep(newManager, "task exec " + task.replaceFirst("@.*", "") + " " + command)
+                        .strip())
+                .toList();
+    }
+
+    private static String firstRow(VirtualHost host, String command, String column) {
+        return SwarmFixture.table(host, command, column).get(0).get(0);
     }
 
     /** Returns the number of orders from before the backup. */
