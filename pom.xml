@@ -127,6 +127,11 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
 
+    <!-- MapDB declares version ranges for these libraries. Fixed versions keep the build reproducible. -->
+    <guava.version>33.8.0-jre</guava.version>
+    <kotlin.version>1.9.25</kotlin.version>
+    <eclipse-collections.version>10.4.0</eclipse-collections.version>
+
     <!-- Tests -->
     <junit.version>5.13.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -574,6 +579,31 @@
         <groupId>org.mapdb</groupId>
         <artifactId>mapdb</artifactId>
         <version>${mapdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-stdlib</artifactId>
+        <version>${kotlin.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.collections</groupId>
+        <artifactId>eclipse-collections</artifactId>
+        <version>${eclipse-collections.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.collections</groupId>
+        <artifactId>eclipse-collections-api</artifactId>
+        <version>${eclipse-collections.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.collections</groupId>
+        <artifactId>eclipse-collections-forkjoin</artifactId>
+        <version>${eclipse-collections.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jgroups</groupId>
