@@ -110,10 +110,11 @@
     <grpc.protoc.version>1.83.0</grpc.protoc.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <mapdb.version>3.1.0</mapdb.version>
+    <lz4.version>1.14.1</lz4.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jgroups.raft.version>1.1.4.Final</jgroups.raft.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <jline.version>3.30.15</jline.version>
+    <jline.version>3.30.17</jline.version>
     <sshd.version>2.20.1</sshd.version>
     <picocli.version>4.7.7</picocli.version>
     <docker-java.version>3.7.1</docker-java.version>
@@ -579,6 +580,18 @@
         <groupId>org.mapdb</groupId>
         <artifactId>mapdb</artifactId>
         <version>${mapdb.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- Unmaintained. The fork at.yawk.lz4 has the same packages. -->
+            <groupId>net.jpountz.lz4</groupId>
+            <artifactId>lz4</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
