@@ -118,6 +118,8 @@
     <sshd.version>2.20.1</sshd.version>
     <picocli.version>4.7.7</picocli.version>
     <docker-java.version>3.7.1</docker-java.version>
+    <httpclient.version>5.6.5</httpclient.version>
+    <httpcore.version>5.4.4</httpcore.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <jackson.version>2.23.1</jackson.version>
     <acme4j.version>4.0.0</acme4j.version>
@@ -670,8 +672,23 @@
       </dependency>
       <dependency>
         <groupId>com.github.docker-java</groupId>
-        <artifactId>docker-java-transport-zerodep</artifactId>
+        <artifactId>docker-java-transport-httpclient5</artifactId>
         <version>${docker-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.client5</groupId>
+        <artifactId>httpclient5</artifactId>
+        <version>${httpclient.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5-h2</artifactId>
+        <version>${httpcore.version}</version>
       </dependency>
       <dependency>
         <groupId>org.eclipse.jgit</groupId>

@@ -34,7 +34,7 @@
     </dependency>
     <dependency>
       <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-transport-zerodep</artifactId>
+      <artifactId>docker-java-transport-httpclient5</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>

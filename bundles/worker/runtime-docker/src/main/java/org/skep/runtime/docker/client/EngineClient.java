@@ -6,7 +6,7 @@ import com.github.dockerjava.api.model.AuthConfig;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.core.RemoteApiVersion;
-import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ public final class EngineClient extends DockerClientDelegate {
 
     private final EngineAddress address;
     private final ApiVersionNegotiator versionNegotiator;
-    private ZerodepDockerHttpClient transport;
+    private ApacheDockerHttpClient transport;
     private DockerClient client;
     private RemoteApiVersion clientVersion;
     private boolean closed;
@@ -84,7 +84,7 @@ public final class EngineClient extends DockerClientDelegate {
                 .withApiVersion(negotiated)
                 .build();
         if (transport == null) {
-            transport = new ZerodepDockerHttpClient.Builder()
+            transport = new ApacheDockerHttpClient.Builder()
                     .dockerHost(config.getDockerHost())
                     .sslConfig(address.isLocal() ? EngineClient::placeholderSslContext : null)
                     .build();
