@@ -583,6 +583,19 @@
         <artifactId>mapdb</artifactId>
         <version>${mapdb.version}</version>
         <exclusions>
+          <!-- The store declares these three itself, because managed versions do not apply to plug-ins that use the test kit. -->
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.eclipse.collections</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.jetbrains.kotlin</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
           <exclusion>
             <!-- Unmaintained. The fork at.yawk.lz4 has the same packages. -->
             <groupId>net.jpountz.lz4</groupId>
@@ -608,16 +621,6 @@
       <dependency>
         <groupId>org.eclipse.collections</groupId>
         <artifactId>eclipse-collections</artifactId>
-        <version>${eclipse-collections.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.eclipse.collections</groupId>
-        <artifactId>eclipse-collections-api</artifactId>
-        <version>${eclipse-collections.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.eclipse.collections</groupId>
-        <artifactId>eclipse-collections-forkjoin</artifactId>
         <version>${eclipse-collections.version}</version>
       </dependency>
       <dependency>
