@@ -29,8 +29,8 @@ final class Logging {
      * Libraries that are noisy at INFO, and that log transferred data, including secrets, at DEBUG and TRACE. SSHD
      * names its loggers after the runtime class, which may be a Skep subclass.
      */
-    private static final List<String> VERBOSE_LOGGERS =
-            List.of("org.apache.sshd", "org.skep.shell.ssh.ExitStatusChannelFactory", "com.github.dockerjava", "org.apache.hc");
+    private static final List<String> VERBOSE_LOGGERS = List.of(
+            "org.apache.sshd", "org.skep.shell.ssh.ExitStatusChannelFactory", "com.github.dockerjava", "org.apache.hc");
 
     /** Libraries that log a stack trace whenever a client sends invalid data. Skep logs the relevant cases itself. */
     private static final List<String> CLIENT_ERROR_LOGGERS = List.of("io.grpc");

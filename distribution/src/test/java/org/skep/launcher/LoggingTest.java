@@ -39,8 +39,7 @@ class LoggingTest {
     void neverLogsDataTransferredByLibraries() throws Exception {
         Logging.start(temp, LogLevel.TRACE);
         LoggerFactory.getLogger("org.skep.agent.Agent").trace("our details");
-        LoggerFactory.getLogger("org.apache.hc.client5.http.wire")
-                .debug("a password");
+        LoggerFactory.getLogger("org.apache.hc.client5.http.wire").debug("a password");
         LoggerFactory.getLogger("org.apache.sshd.server.session.ServerSessionImpl")
                 .trace("a password");
         LoggerFactory.getLogger("org.skep.shell.ssh.ExitStatusChannelFactory$StatusFirstChannel")
