@@ -2,6 +2,10 @@ package org.skep.itests.cluster.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,10 +26,12 @@ public final class ReleaseUpgrade {
     private final SwarmFixture swarm;
     private final String oldVersion;
     private final String newVersion = Distribution.unpack().version();
+    private final boolean sameStateFormat;
 
     /** Creates the swarm. The first three hosts become managers, and the others become workers. */
     public ReleaseUpgrade(List<VirtualHost> hosts, Distribution earlier) {
         this.hosts = hosts;
+        sameStateFormat = featureLevel(earlier).equals(featureLevel(Distribution.unpack()));
         hosts.forEach(host -> host.skepd().useVersion(earlier));
         swarm = SwarmFixture.of(hosts.subList(0, MANAGERS), hosts.subList(MANAGERS, hosts.size()));
         oldVersion = swarm.skep("node inspect --format {{.Description.SkepVersion}} " + hosts.get(0))
@@ -51,14 +57,31 @@ public final class ReleaseUpgrade {
         awaitComplete(oldVersion);
     }
 
-    /** Upgrades all hosts. The swarm then uses the new state format, and must refuse a rollback. */
+    /**
+     * Upgrades all hosts, and then requests a rollback. The rollback must complete if both releases have the same state
+     * format. Otherwise, the swarm must refuse the rollback.
+     */
     public void upgrade() {
         swarm.skep("swarm upgrade " + Distribution.archiveFile());
         awaitComplete(newVersion);
+        if (sameStateFormat) {
+            swarm.skep("swarm upgrade --rollback");
+            awaitComplete(oldVersion);
+            return;
+        }
         SwarmFixture.eventually("the swarm has the new feature level", () -> swarm.managers().stream()
                 .anyMatch(manager -> manager.skepd().log().contains("The swarm now uses feature level")));
         assertThat(swarm.anyManager().skep("swarm upgrade --rollback").expect(1).err())
                 .contains("cannot downgrade to " + oldVersion);
+    }
+
+    private static String featureLevel(Distribution distribution) {
+        Path file = distribution.home().resolve("lib/feature-level");
+        try {
+            return Files.exists(file) ? Files.readString(file).strip() : "0";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void awaitComplete(String version) {
