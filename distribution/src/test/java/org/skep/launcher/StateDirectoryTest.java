@@ -1,16 +1,15 @@
 package org.skep.launcher;
 
-import static org.skep.api.testing.Requirement.ORDINARY_USER;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.skep.api.testing.Requirement.ORDINARY_USER;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.testing.Requires;
 
 class StateDirectoryTest {
 

@@ -1,9 +1,7 @@
 package org.skep.itests;
 
-import static org.skep.api.testing.Requirement.SSH;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.SSH;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
 /** The same policy at every entry point: action × role × shell, Docker API and dashboard. */
@@ -52,7 +51,8 @@ class AccessIT {
             DASHBOARDS.put(role, DashboardClient.signIn(node, role, key));
         }
         node.skep("swarm update --restrict-operators").expectSuccess();
-        node.skep("service create --quiet --update-monitor 100ms --name host x sleep 600").expectSuccess();
+        node.skep("service create --quiet --update-monitor 100ms --name host x sleep 600")
+                .expectSuccess();
         node.skep("service create --detach --name idle --constraint node.labels.none==x x sleep 600")
                 .expectSuccess();
     }

@@ -1,11 +1,8 @@
 package org.skep.itests;
 
-import org.skep.api.testing.FreePort;
-import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import java.io.IOException;
 import java.net.URI;
@@ -21,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.testing.FreePort;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Tests the {@code compose} commands on one node with a Docker Engine. */

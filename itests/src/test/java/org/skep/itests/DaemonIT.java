@@ -1,12 +1,9 @@
 package org.skep.itests;
 
-import static org.skep.api.testing.Requirement.ORDINARY_USER;
-import static org.skep.api.testing.Requirement.SCRIPT;
-import static org.skep.api.testing.Requirement.ROOT;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.ORDINARY_USER;
+import static org.skep.api.testing.Requirement.SCRIPT;
 
 import java.io.IOException;
 import java.io.Writer;
@@ -24,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Tests how the daemon starts, fails to start and stops. */
@@ -126,11 +124,7 @@ class DaemonIT {
         assertThat(directory.toFile().setReadOnly()).isTrue();
         Path foreign = directory.resolve("state");
 
-        Result result = ProcessRunner.run(List.of(
-                
-                Distribution.unpack().skepd(),
-                "--state-dir",
-                foreign.toString()));
+        Result result = ProcessRunner.run(List.of(Distribution.unpack().skepd(), "--state-dir", foreign.toString()));
 
         assertThat(result.status()).isNotZero();
         assertThat(result.err().lines()).hasSize(1).first().asString().contains(foreign.toString());

@@ -1,16 +1,15 @@
 package org.skep.itests;
 
-import static org.skep.api.testing.Requirement.SSH;
-import static org.skep.api.testing.Requirement.CHROMIUM;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.CHROMIUM;
+import static org.skep.api.testing.Requirement.SSH;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.skep.api.testing.Requires;
 
 /** Tests the dashboard in a real browser against a single-node swarm. */
 @Requires({CHROMIUM, SSH})

@@ -1,10 +1,8 @@
 package org.skep.itests;
 
-import static org.skep.api.testing.Requirement.MOUNTS;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.MOUNTS;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -15,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
 /** When the disk is full, writes are rejected, reads still work, and no data is lost. */

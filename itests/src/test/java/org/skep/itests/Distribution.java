@@ -1,6 +1,5 @@
 package org.skep.itests;
 
-import java.util.function.Consumer;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -10,6 +9,7 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The unpacked release archive. */
@@ -35,7 +35,8 @@ public record Distribution(Path home) {
     /** Returns a file that all test JVMs share. Creates the file under a lock, unless it is newer than its source. */
     public static synchronized Path sharedFile(String name, Path source, Consumer<Path> creator) {
         Path file = WORK.resolve(name);
-        try (FileChannel channel = FileChannel.open(Files.createDirectories(WORK).resolve("lock"), CREATE, WRITE);
+        try (FileChannel channel =
+                        FileChannel.open(Files.createDirectories(WORK).resolve("lock"), CREATE, WRITE);
                 FileLock lock = channel.lock()) {
             if (file.toFile().lastModified() < Files.getLastModifiedTime(source).toMillis()) {
                 creator.accept(file);
@@ -92,7 +93,8 @@ public record Distribution(Path home) {
     public static Path workDirectory(String name) {
         try {
             Path directory = Files.createTempDirectory(Path.of("/var/tmp"), "skep-" + name);
-            List<String> move = List.of("mv", directory.toString(), Files.createDirectories(WORK).toString());
+            List<String> move = List.of(
+                    "mv", directory.toString(), Files.createDirectories(WORK).toString());
             Runtime.getRuntime().addShutdownHook(new Thread(() -> ProcessRunner.run(move)));
             return directory;
         } catch (IOException e) {

@@ -1,10 +1,8 @@
 package org.skep.itests;
 
-import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Uses the Docker CLI against a swarm with the process runtime, so no Docker Engine is involved. */
@@ -100,7 +99,9 @@ class DockerApiIT {
                 "--network",
                 "host",
                 "--update-monitor",
-                "100ms", "--rollback-monitor", "100ms",
+                "100ms",
+                "--rollback-monitor",
+                "100ms",
                 "--env",
                 "A=1",
                 "any",
@@ -180,7 +181,8 @@ class DockerApiIT {
         String self = dockerOutput("info", "--format", "{{.Swarm.NodeID}}").strip();
         assertThat(docker("node", "demote", self).expect(1).err()).contains("the last manager of the swarm");
         // For "node inspect", older clients replace the message of the API with their own.
-        assertThat(docker("node", "inspect", "nobody").expect(1).err()).containsPattern("node nobody not found|[Nn]o such node: nobody");
+        assertThat(docker("node", "inspect", "nobody").expect(1).err())
+                .containsPattern("node nobody not found|[Nn]o such node: nobody");
         assertThat(docker("node", "rm", "nobody").expect(1).err()).contains("node nobody not found");
         assertThat(docker("ps", "--quiet").expectSuccess()).isEmpty();
         assertThat(docker("pull", "any").expect(1).err()).contains("it has no Docker Engine");

@@ -1,12 +1,8 @@
 package org.skep.itests;
 
-import org.skep.api.testing.Program;
-import org.skep.api.testing.FreePort;
-import static org.skep.api.testing.Requirement.SSH;
-import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
+import static org.skep.api.testing.Requirement.SSH;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +14,9 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.skep.api.testing.FreePort;
+import org.skep.api.testing.Program;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Uses the Docker CLI with each API endpoint of a node: the Unix socket, SSH and TLS. */

@@ -1,15 +1,10 @@
 package org.skep.itests;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import static org.skep.api.testing.Requirement.SSH;
-import org.skep.api.testing.FreePort;
-import static org.skep.api.testing.Requirement.REGISTRY;
-import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.REGISTRY;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import static org.skep.api.testing.Requirement.SSH;
 
 import java.io.IOException;
 import java.net.URI;
@@ -18,9 +13,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.skep.api.testing.FreePort;
+import org.skep.api.testing.Requires;
 import org.skep.itests.LocalRegistry.Password;
 import org.skep.itests.ProcessRunner.Result;
 
@@ -81,14 +80,15 @@ class DockerServicesIT {
     @Test
     void mountsSecretsReadOnly() {
         node.skepWithInput("hunter2", "secret", "create", "db", "-").expectSuccess();
-        node.createService("web",
-                        "--secret",
-                        "source=db,uid=7,gid=8,mode=0440",
-                        "--stop-signal",
-                        "KILL",
-                        "busybox",
-                        "sleep",
-                        "1000");
+        node.createService(
+                "web",
+                "--secret",
+                "source=db,uid=7,gid=8,mode=0440",
+                "--stop-signal",
+                "KILL",
+                "busybox",
+                "sleep",
+                "1000");
         String file = "/run/secrets/db";
         assertThat(node.skep("task", "exec", "web.1", "stat", "-c", "%u %g %a", file)
                         .expectSuccess())
@@ -103,14 +103,8 @@ class DockerServicesIT {
     @Test
     void setsAndRotatesSecretVariable() {
         node.skepWithInput("hunter2\n", "secret", "create", "token", "-").expectSuccess();
-        node.createService("web",
-                        "--secret",
-                        "source=token,env=TOKEN",
-                        "--stop-signal",
-                        "KILL",
-                        "busybox",
-                        "sleep",
-                        "1000");
+        node.createService(
+                "web", "--secret", "source=token,env=TOKEN", "--stop-signal", "KILL", "busybox", "sleep", "1000");
         assertThat(node.skep("task", "exec", "web.1", "sh", "-c", "echo $TOKEN").expectSuccess())
                 .isEqualTo("hunter2\n");
 
@@ -138,14 +132,7 @@ class DockerServicesIT {
 
     @Test
     void containersSurviveDaemonStopAndKill() {
-        node.createService("stay",
-                        "--replicas",
-                        "3",
-                        "--stop-signal",
-                        "KILL",
-                        "busybox",
-                        "sleep",
-                        "1000");
+        node.createService("stay", "--replicas", "3", "--stop-signal", "KILL", "busybox", "sleep", "1000");
         List<String> before = containers("stay");
         assertThat(before).hasSize(3);
 
@@ -165,14 +152,7 @@ class DockerServicesIT {
 
     @Test
     void replacesKilledContainer() {
-        node.createService("phoenix",
-                        "--restart-delay",
-                        "0s",
-                        "--stop-signal",
-                        "KILL",
-                        "busybox",
-                        "sleep",
-                        "1000");
+        node.createService("phoenix", "--restart-delay", "0s", "--stop-signal", "KILL", "busybox", "sleep", "1000");
         List<String> before = containers("phoenix");
 
         ProcessRunner.run(List.of("docker", "kill", before.get(0))).expectSuccess();

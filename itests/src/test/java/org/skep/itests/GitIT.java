@@ -1,15 +1,12 @@
 package org.skep.itests;
 
-import org.skep.api.testing.FreePort;
-import static org.skep.api.testing.Requirement.REGISTRY;
-import static org.skep.api.testing.Requirement.OPENSSL;
-import static org.skep.api.testing.Requirement.SSH;
-import static org.skep.api.testing.Requirement.GIT;
-import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.GIT;
+import static org.skep.api.testing.Requirement.OPENSSL;
+import static org.skep.api.testing.Requirement.REGISTRY;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
+import static org.skep.api.testing.Requirement.SSH;
 
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -28,6 +25,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.testing.FreePort;
+import org.skep.api.testing.Requires;
 import org.skep.git.testing.GitHttpsServer;
 import org.skep.git.testing.GitRepository;
 import org.skep.git.testing.GitSshServer;

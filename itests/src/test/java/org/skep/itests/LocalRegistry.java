@@ -1,6 +1,5 @@
 package org.skep.itests;
 
-import org.skep.api.testing.FreePort;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import org.skep.api.testing.FreePort;
 import org.skep.itests.ProcessRunner.Result;
 
 /** A local image registry that requires a password. */

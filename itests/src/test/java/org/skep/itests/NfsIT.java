@@ -1,13 +1,11 @@
 package org.skep.itests;
 
-import static org.skep.api.testing.Requirement.USER_MODE_LINUX;
-import static org.skep.api.testing.Requirement.NFS;
-import static org.skep.api.testing.Requirement.IPROUTE;
-import static org.skep.api.testing.Requirement.TUN_DEVICE;
-import static org.skep.api.testing.Requirement.MOUNTS;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.IPROUTE;
+import static org.skep.api.testing.Requirement.MOUNTS;
+import static org.skep.api.testing.Requirement.NFS;
+import static org.skep.api.testing.Requirement.TUN_DEVICE;
+import static org.skep.api.testing.Requirement.USER_MODE_LINUX;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
 /**

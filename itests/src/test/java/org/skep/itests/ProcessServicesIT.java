@@ -1,12 +1,8 @@
 package org.skep.itests;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
-import org.skep.api.testing.Requires;
-import org.skep.api.testing.FreePort;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
 
 import java.io.IOException;
 import java.net.URI;
@@ -20,9 +16,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.skep.api.testing.FreePort;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Tests services with the process runtime, which needs neither a Docker Engine nor root. */
@@ -149,14 +149,7 @@ class ProcessServicesIT {
                         "app.conf",
                         "-")
                 .expectSuccess();
-        node.createService("web",
-                        "--secret",
-                        "db",
-                        "--config",
-                        "app.conf",
-                        "any",
-                        "sleep",
-                        "1000");
+        node.createService("web", "--secret", "db", "--config", "app.conf", "any", "sleep", "1000");
         assertThat(readTaskFiles()).isEqualTo("hunter2web:hunter2");
 
         node.kill();

@@ -1,11 +1,9 @@
 package org.skep.itests;
 
-import org.skep.api.testing.FreePort;
-import static org.skep.api.testing.Requirement.SSH;
-import static org.skep.api.testing.Requirement.SCRIPT;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.skep.api.testing.Requirement.SCRIPT;
+import static org.skep.api.testing.Requirement.SSH;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.testing.FreePort;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Tests the shell at the prompt, through the OpenSSH client, through {@code skep}, and in batches. */

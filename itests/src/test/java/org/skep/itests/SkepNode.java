@@ -1,11 +1,9 @@
 package org.skep.itests;
 
-import org.skep.api.testing.FreePort;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +12,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.skep.api.testing.FreePort;
 import org.skep.itests.ProcessRunner.Result;
 
 /** A {@code skepd} process with a dedicated state directory. Closing it also stops its tasks. */
@@ -269,12 +267,12 @@ final class SkepNode implements AutoCloseable {
 
     /** Leaves the swarm, if there is one, which stops the tasks. */
     void leave() {
-            if (Files.exists(stateDir.resolve("node.json"))) {
-                if (!isRunning()) {
-                    start();
-                }
-                skep("swarm", "leave", "--force").expectSuccess();
+        if (Files.exists(stateDir.resolve("node.json"))) {
+            if (!isRunning()) {
+                start();
             }
+            skep("swarm", "leave", "--force").expectSuccess();
+        }
     }
 
     @Override

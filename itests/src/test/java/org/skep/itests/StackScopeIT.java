@@ -1,11 +1,9 @@
 package org.skep.itests;
 
-import static org.skep.api.testing.Requirement.SSH;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Requirement.GIT;
 import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
-import org.skep.api.testing.Requires;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.SSH;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.testing.Requires;
 import org.skep.git.testing.GitRepository;
 import org.skep.git.testing.GitSshServer;
 import org.skep.itests.ProcessRunner.Result;

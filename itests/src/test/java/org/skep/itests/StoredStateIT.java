@@ -2,6 +2,9 @@ package org.skep.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.skep.api.testing.Requirement.GIT;
+import static org.skep.api.testing.Requirement.OPENSSL;
+import static org.skep.api.testing.Requirement.RESTIC;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.api.testing.FreePort;
+import org.skep.api.testing.Requires;
 import org.skep.git.testing.GitHttpsServer;
 import org.skep.git.testing.GitRepository;
 
@@ -81,7 +86,7 @@ class StoredStateIT {
                 rollBackFailedRelease(node);
             }
 
-            node.skep("service", "update", "--quiet", "--env-add", "GREETING=again", "worker")
+            node.skep("service", "update", "--quiet", "--update-monitor=100ms", "--env-add", "GREETING=again", "worker")
                     .expectSuccess();
             node.stop();
             node.start();
@@ -92,6 +97,7 @@ class StoredStateIT {
     }
 
     @Test
+    @Requires({GIT, OPENSSL})
     void storedGitDeployDeploysNextCommit(@TempDir Path directory) throws Exception {
         GitRepository repository = new GitRepository(directory.resolve("blog"));
         String commit = repository.commit("compose.yaml", """
@@ -113,6 +119,7 @@ class StoredStateIT {
     }
 
     @Test
+    @Requires(RESTIC)
     void listsAndRestoresBackupOfWholeSwarm() throws IOException {
         String backups = unpack("backups-403930f3").toString();
         try (SkepNode node = SkepNode.started("restored")) {
@@ -136,6 +143,7 @@ class StoredStateIT {
 
     /** Release 0.2.0 wrote this backup file and this snapshot. */
     @Test
+    @Requires(RESTIC)
     void restoresBackupFileAndSnapshotWithoutSeries() throws IOException {
         Path backups = unpack("backups-c0995c9b");
         try (SkepNode node = SkepNode.started("restored")) {
@@ -230,7 +238,7 @@ class StoredStateIT {
     }
 
     private static void restore(SkepNode node, String arguments) {
-        String address = "127.0.0.1:" + SkepNode.freePort();
+        String address = "127.0.0.1:" + FreePort.next();
         String command = "swarm restore -f --listen-addr " + address + " --advertise-addr " + address + " " + arguments;
         node.skepWithInput(BACKUP_PASSWORD, command).expect(0);
     }

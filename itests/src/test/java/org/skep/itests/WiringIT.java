@@ -1,6 +1,5 @@
 package org.skep.itests;
 
-import org.skep.api.testing.FreePort;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -34,6 +33,7 @@ import org.skep.api.node.Daemon;
 import org.skep.api.node.DaemonInstance;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.Roles;
+import org.skep.api.testing.FreePort;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
 import org.skep.protocol.ClusterSpec;

@@ -1,11 +1,9 @@
 package org.skep.network;
 
-import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
-import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Network;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -18,7 +16,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.skep.api.SkepException;
 import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkDescription.Subnet;
@@ -31,6 +28,7 @@ import org.skep.api.runtime.ResourceLimits;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.testing.NetworkDriverContract;
+import org.skep.api.testing.Requires;
 import org.skep.runtime.docker.DockerRuntime;
 import org.skep.runtime.docker.client.EngineClient;
 

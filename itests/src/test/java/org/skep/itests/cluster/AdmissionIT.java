@@ -1,8 +1,7 @@
 package org.skep.itests.cluster;
 
-import static org.skep.api.testing.Requirement.OPENSSL;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.OPENSSL;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.DecryptedNodeKey;

@@ -1,15 +1,14 @@
 package org.skep.itests.cluster;
 
-import org.junit.jupiter.api.AfterAll;
-import static org.skep.api.testing.Requirement.DOCKERD_28;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.DOCKERD_28;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
@@ -17,8 +16,6 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests standalone containers, started with {@code docker run}, on attachable overlay networks. */
 abstract class AttachableNetworkCases extends SharedSwarmCases {
-
-
 
     AttachableNetworkCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);
@@ -107,11 +104,10 @@ abstract class AttachableNetworkCases extends SharedSwarmCases {
         SwarmFixture.eventually(
                 "aa is on the host", () -> docker(one, "network inspect aa").status() == 0);
         // Older clients would select an API version that allows only one network.
-        String command = "env DOCKER_API_VERSION=1.44 docker --host unix://" + one.state().resolve("docker.sock")
+        String command = "env DOCKER_API_VERSION=1.44 docker --host unix://"
+                + one.state().resolve("docker.sock")
                 + " run --rm --network aa --network front busybox wget -qO- http://web/";
-        assertThat(one.run(command.split(" "))
-                        .expectSuccess())
-                .startsWith("web v1 on ");
+        assertThat(one.run(command.split(" ")).expectSuccess()).startsWith("web v1 on ");
     }
 
     @Test

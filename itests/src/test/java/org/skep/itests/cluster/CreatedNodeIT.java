@@ -1,11 +1,8 @@
 package org.skep.itests.cluster;
 
-import org.skep.api.testing.Program;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Requirement.DPKG;
 import static org.skep.api.testing.Requirement.SSHD;
-import org.skep.api.testing.Requires;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +12,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Program;
+import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
 import org.skep.itests.ProcessRunner;
 import org.skep.itests.ProcessRunner.Result;

@@ -1,14 +1,13 @@
 package org.skep.itests.cluster;
 
-import static org.skep.api.testing.Requirement.PSYCOPG;
-import static org.skep.api.testing.Requirement.POSTGRESQL;
-import static org.skep.api.testing.Requirement.SSHD;
-import static org.skep.api.testing.Requirement.GIT;
-import static org.skep.api.testing.Requirement.RESTIC;
-import static org.skep.api.testing.Requirement.HAPROXY;
-import static org.skep.api.testing.Requirement.BUILDX;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.BUILDX;
+import static org.skep.api.testing.Requirement.GIT;
+import static org.skep.api.testing.Requirement.HAPROXY;
+import static org.skep.api.testing.Requirement.POSTGRESQL;
+import static org.skep.api.testing.Requirement.PSYCOPG;
+import static org.skep.api.testing.Requirement.RESTIC;
+import static org.skep.api.testing.Requirement.SSHD;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
 import java.io.IOException;
@@ -23,6 +22,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.HostGitServer;

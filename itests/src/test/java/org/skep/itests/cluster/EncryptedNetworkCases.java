@@ -1,10 +1,9 @@
 package org.skep.itests.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Requirement.HAPROXY;
 import static org.skep.api.testing.Requirement.TUN_DEVICE;
 import static org.skep.api.testing.Requirement.WIREGUARD;
-import org.skep.api.testing.Requires;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -13,18 +12,15 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.PacketCapture;
-import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Traffic between tasks on an encrypted network cannot be read in transit. */
 @Requires({WIREGUARD, TUN_DEVICE, HAPROXY})
 abstract class EncryptedNetworkCases extends SharedSwarmCases {
-
-
 
     EncryptedNetworkCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);
@@ -42,7 +38,6 @@ abstract class EncryptedNetworkCases extends SharedSwarmCases {
         swarm.skep("docker network create --opt encrypted --driver overlay safe");
         swarm.skep("network create --driver overlay open");
     }
-
 
     private void createService(String name, String network, int host, String image) {
         swarm.skep(

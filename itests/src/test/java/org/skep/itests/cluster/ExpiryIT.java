@@ -1,14 +1,14 @@
 package org.skep.itests.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Requirement.FAKETIME;
 import static org.skep.api.testing.Requirement.OPENSSL;
-import org.skep.api.testing.Requires;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;

@@ -1,6 +1,5 @@
 package org.skep.itests.cluster;
 
-import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -9,12 +8,10 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
@@ -24,9 +21,6 @@ import org.skep.itests.hosts.VirtualHosts;
 abstract class ExtensionCases extends SharedSwarmCases {
 
     private static final String SCHEDULE_TRIGGER = "schedule ";
-
-
-
 
     ExtensionCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);

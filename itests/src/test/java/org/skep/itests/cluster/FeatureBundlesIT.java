@@ -1,6 +1,7 @@
 package org.skep.itests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.RSYNC;
 import static org.skep.itests.cluster.support.SwarmFixture.countProcesses;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
@@ -13,12 +14,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Program;
+import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Stops the feature bundles of a running swarm in the middle of a volume's move, and starts them again. */
+@Requires(RSYNC)
 class FeatureBundlesIT {
 
     /** The core's commands require {@code images}. The test uses {@code alerts} as a plug-in that has lost its host. */
@@ -116,9 +120,10 @@ class FeatureBundlesIT {
         host.run(
                         "sh",
                         "-c",
-                        "cp /usr/bin/rsync $0 && chmod +x $1 && mount --bind $1 /usr/bin/rsync",
+                        "cp $2 $0 && chmod +x $1 && mount --bind $1 $2",
                         real.toString(),
-                        wrapper.toString())
+                        wrapper.toString(),
+                        Program.pathOf("rsync"))
                 .expectSuccess();
         return hold;
     }

@@ -1,11 +1,9 @@
 package org.skep.itests.cluster;
 
-import static org.skep.api.testing.Requirement.SKOPEO;
-import static org.skep.api.testing.Requirement.REGISTRY;
-import static org.skep.api.testing.Requirement.BUILDX;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.BUILDX;
+import static org.skep.api.testing.Requirement.REGISTRY;
+import static org.skep.api.testing.Requirement.SKOPEO;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
 import java.io.IOException;
@@ -22,6 +20,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;

@@ -1,10 +1,9 @@
 package org.skep.itests.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.HAPROXY;
 import static org.skep.api.testing.Requirement.OPENSSL;
 import static org.skep.api.testing.Requirement.PEBBLE;
-import static org.skep.api.testing.Requirement.HAPROXY;
-import org.skep.api.testing.Requires;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 import static org.skep.itests.cluster.support.SwarmFixture.table;
 
@@ -22,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.PebbleServer;

@@ -6,11 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
@@ -18,9 +15,6 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests published ports and dual-stack overlay networks on hosts with IPv6. */
 abstract class Ipv6NetworkCases extends SharedSwarmCases {
-
-
-
 
     Ipv6NetworkCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);
@@ -30,7 +24,6 @@ abstract class Ipv6NetworkCases extends SharedSwarmCases {
     void cleanUp() {
         swarm.removeAllServices();
     }
-
 
     @Test
     void publishedPortIsReachableAtEveryHostAddress() {

@@ -1,14 +1,11 @@
 package org.skep.itests.cluster;
 
-import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.cluster.support.LinearizabilityChecker;
 import org.skep.itests.cluster.support.RegisterClients;
 import org.skep.itests.cluster.support.RegisterOperation;
@@ -19,9 +16,6 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** The Control API is linearizable across all managers, even during faults. */
 abstract class LinearizabilityCases extends SharedSwarmCases {
-
-
-
 
     LinearizabilityCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);

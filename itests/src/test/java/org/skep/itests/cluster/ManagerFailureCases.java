@@ -1,13 +1,11 @@
 package org.skep.itests.cluster;
 
-import org.junit.jupiter.api.AfterAll;
-import static org.skep.api.testing.Requirement.IPTABLES;
-import static org.skep.api.testing.Requirement.TUN_DEVICE;
-import static org.skep.api.testing.Requirement.FAKETIME;
-import static org.skep.api.testing.Requirement.STRACE;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.skep.api.testing.Requirement.FAKETIME;
+import static org.skep.api.testing.Requirement.IPTABLES;
+import static org.skep.api.testing.Requirement.STRACE;
+import static org.skep.api.testing.Requirement.TUN_DEVICE;
 
 import java.time.Duration;
 import java.util.List;
@@ -15,9 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.ConfigWriters;
 import org.skep.itests.cluster.support.StreamingCommand;
@@ -31,9 +28,6 @@ abstract class ManagerFailureCases extends SharedSwarmCases {
     private static final int KILLS = Integer.getInteger("skep.kills", 3);
     /** The extra time that a slow disk takes for each sync. */
     private static final Duration SYNC_DELAY = Duration.ofMillis(300);
-
-
-
 
     ManagerFailureCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);

@@ -1,16 +1,14 @@
 package org.skep.itests.cluster;
 
 import java.util.List;
-import org.skep.itests.cluster.support.SwarmFixture;
-import org.skep.itests.hosts.VirtualHosts;
-import org.skep.itests.hosts.VirtualHost;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests three managers with the process runtime. */
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)

@@ -1,9 +1,7 @@
 package org.skep.itests.cluster;
 
-import static org.skep.api.testing.Requirement.POSTGRESQL;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.POSTGRESQL;
 import static org.skep.itests.cluster.support.MigratingStack.docker;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
@@ -11,8 +9,8 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.cluster.support.MigratingStack;
-import org.skep.itests.cluster.support.MovingDatabase;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 

@@ -1,6 +1,5 @@
 package org.skep.itests.cluster;
 
-import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
@@ -11,9 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.cluster.support.TaskContainer;
 import org.skep.itests.cluster.support.TrafficGenerator;
@@ -23,9 +20,6 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests service traffic while daemons, engines, hosts and links fail. */
 abstract class NetworkFailureCases extends SharedSwarmCases {
-
-
-
 
     NetworkFailureCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);

@@ -1,9 +1,6 @@
 package org.skep.itests.cluster;
 
 import java.util.List;
-import org.skep.itests.cluster.support.SwarmFixture;
-import org.skep.itests.hosts.VirtualHosts;
-import org.skep.itests.hosts.VirtualHost;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.ClassOrderer;
@@ -11,6 +8,9 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.VirtualHost;
+import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests dual-stack and attachable networks on two managers with IPv6 addresses. */
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
@@ -23,9 +23,11 @@ class NetworkOptionsIT {
 
     @BeforeAll
     static void createSwarm() {
-        hosts.runExternally(new byte[0], "ip", "addr", "add", "fd77::fe/64", "dev", "lan", "nodad").expectSuccess();
+        hosts.runExternally(new byte[0], "ip", "addr", "add", "fd77::fe/64", "dev", "lan", "nodad")
+                .expectSuccess();
         for (VirtualHost host : hosts.all()) {
-            host.run("ip", "addr", "add", Ipv6NetworkCases.address(host) + "/64", "dev", "eth0", "nodad").expectSuccess();
+            host.run("ip", "addr", "add", Ipv6NetworkCases.address(host) + "/64", "dev", "eth0", "nodad")
+                    .expectSuccess();
             host.skepd().options("--runtime", "docker");
         }
         swarm = SwarmFixture.of(hosts.all(), List.of());

@@ -2,10 +2,8 @@ package org.skep.itests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.itests.ProcessRunner.Result;
@@ -19,8 +17,6 @@ abstract class NetworkRepairCases extends SharedSwarmCases {
     private static final String BLOCK_VXLAN_RULE =
             "table ip wall { chain early { type filter hook prerouting priority -400; udp dport 4789 drop; }; }";
 
-
-
     NetworkRepairCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);
     }
@@ -28,12 +24,12 @@ abstract class NetworkRepairCases extends SharedSwarmCases {
     @BeforeAll
     void createNetworks() {
         swarm.skep("network create -d overlay front");
-        swarm.skep("service create --update-monitor 100ms --name web --replicas 2 --replicas-max-per-node 1 --network front"
-                + " --publish 8080:80 web:v1");
+        swarm.skep(
+                "service create --update-monitor 100ms --name web --replicas 2 --replicas-max-per-node 1 --network front"
+                        + " --publish 8080:80 web:v1");
         swarm.awaitRunning("web", 2);
         hosts.all().forEach(this::awaitResponse);
     }
-
 
     @Test
     void networkCheckDetectsBlockingFirewall() {

@@ -1,9 +1,6 @@
 package org.skep.itests.cluster;
 
 import java.util.List;
-import org.skep.itests.cluster.support.SwarmFixture;
-import org.skep.itests.hosts.VirtualHosts;
-import org.skep.itests.hosts.VirtualHost;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.ClassOrderer;
@@ -11,6 +8,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests encryption and firewalls between a manager and a worker. */
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)

@@ -1,6 +1,5 @@
 package org.skep.itests.cluster;
 
-import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -13,9 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.cluster.support.TaskContainer;
 import org.skep.itests.cluster.support.TrafficGenerator;
@@ -33,9 +30,6 @@ abstract class NetworkServiceCases extends SharedSwarmCases {
     private static final String NXDOMAIN_SERVER = "$server = IO::Socket::INET->new(LocalPort => 53, Proto => 'udp');"
             + "while ($peer = recv $server, $packet, 512, 0) {"
             + " substr($packet, 2, 2) = qq(\\x81\\x83); send $server, $packet, 0, $peer }";
-
-
-
 
     NetworkServiceCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);

@@ -1,6 +1,5 @@
 package org.skep.itests.cluster;
 
-import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -13,9 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.Distribution;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -26,9 +23,6 @@ import org.skep.itests.hosts.VirtualHosts;
 abstract class OrchestrationCases extends SharedSwarmCases {
 
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(3);
-
-
-
 
     OrchestrationCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);
@@ -46,8 +40,9 @@ abstract class OrchestrationCases extends SharedSwarmCases {
 
     @Test
     void execRunsInTasksOnEveryNode() {
-        swarm.skep("service create --update-monitor 100ms --name box --mode global --stop-signal KILL --hostname '{{.Node.Hostname}}'"
-                + " busybox sleep 100000");
+        swarm.skep(
+                "service create --update-monitor 100ms --name box --mode global --stop-signal KILL --hostname '{{.Node.Hostname}}'"
+                        + " busybox sleep 100000");
         List<List<String>> tasks = SwarmFixture.table(hosts.get(1), "service ps --no-trunc box", "ID", "Node");
 
         for (List<String> task : tasks) {
@@ -210,7 +205,8 @@ abstract class OrchestrationCases extends SharedSwarmCases {
 
     @Test
     void restartsTasksImmediatelyAfterShortHostReboot() {
-        swarm.skep("service create --update-monitor 100ms --name web --replicas 6 --restart-delay 10m --stop-signal KILL web:v1");
+        swarm.skep(
+                "service create --update-monitor 100ms --name web --replicas 6 --restart-delay 10m --stop-signal KILL web:v1");
         VirtualHost host = swarm.followers().get(0);
         host.powerOff();
         host.powerOn();

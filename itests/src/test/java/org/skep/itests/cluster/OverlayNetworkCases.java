@@ -9,11 +9,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.cluster.support.TrafficGenerator;
@@ -29,9 +26,6 @@ abstract class OverlayNetworkCases extends SharedSwarmCases {
                     + "do { send $to, 'x', 0; select undef, undef, undef, 0.2 } until defined recv $to, $answer, 512, MSG_DONTWAIT;"
                     + "print $answer";
 
-
-
-
     OverlayNetworkCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);
     }
@@ -40,7 +34,6 @@ abstract class OverlayNetworkCases extends SharedSwarmCases {
     void cleanUp() {
         swarm.removeAllServices();
     }
-
 
     /** Follows the steps of the swarm mode tutorials, with the same commands. */
     @Test
@@ -85,7 +78,8 @@ abstract class OverlayNetworkCases extends SharedSwarmCases {
         swarm.skep("network create -d overlay front");
         swarm.skep("network create -d overlay back");
         swarm.skep("service create --update-monitor 100ms --name db --network back web:v1");
-        swarm.skep("service create -d --name web --network front --network back --stop-signal KILL busybox sleep 100000");
+        swarm.skep(
+                "service create -d --name web --network front --network back --stop-signal KILL busybox sleep 100000");
         swarm.skep("service create --name stranger --network front --stop-signal KILL busybox sleep 100000");
         swarm.awaitRunning("db", 1);
         swarm.awaitRunning("web", 1);
@@ -110,7 +104,8 @@ abstract class OverlayNetworkCases extends SharedSwarmCases {
     /** By the time the port is published, a conntrack entry already directs the flow to the host itself. */
     @Test
     void existingUdpFlowReachesNewlyPublishedService() throws IOException {
-        swarm.skep("service create --update-monitor 100ms --name first --publish 515:80/udp" + TrafficGenerator.SERVER_TASK);
+        swarm.skep("service create --update-monitor 100ms --name first --publish 515:80/udp"
+                + TrafficGenerator.SERVER_TASK);
         VirtualHost host = hosts.get(1);
         Process sender = new ProcessBuilder(hosts.externalCommand(
                         List.of("perl", "-MIO::Socket::INET", "-e", STEADY_SENDER, host.address() + ":514")))
@@ -119,7 +114,8 @@ abstract class OverlayNetworkCases extends SharedSwarmCases {
                 "conntrack has an entry for the sender",
                 () -> host.run("conntrack", "-L", "-p", "udp").out().contains(" dport=514 "));
 
-        swarm.skep("service create --update-monitor 100ms --name log --publish 514:80/udp" + TrafficGenerator.SERVER_TASK);
+        swarm.skep(
+                "service create --update-monitor 100ms --name log --publish 514:80/udp" + TrafficGenerator.SERVER_TASK);
         assertThat(new String(sender.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .startsWith("log.1.");
     }

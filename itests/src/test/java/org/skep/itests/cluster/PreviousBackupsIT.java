@@ -1,6 +1,7 @@
 package org.skep.itests.cluster;
 
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.skep.api.testing.Requirement.PREVIOUS_RELEASE;
+import static org.skep.api.testing.Requirement.RESTIC;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,12 +9,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Restores a backup file and a volume backup that the previous release has written. */
+@Requires({PREVIOUS_RELEASE, RESTIC})
 class PreviousBackupsIT {
 
     private static final String RELEASE = System.getenv().getOrDefault("SKEP_PREVIOUS_RELEASE", "");
@@ -23,7 +26,6 @@ class PreviousBackupsIT {
 
     @Test
     void restoresStateAndVolume() throws IOException {
-        assumeFalse(RELEASE.isEmpty(), "skipped: needs SKEP_PREVIOUS_RELEASE=$(.ci/build-release)");
         VirtualHost old = hosts.get(1);
         VirtualHost current = hosts.get(2);
         old.skepd().useVersion(new Distribution(Path.of(RELEASE))).options("--runtime", "docker");
@@ -34,7 +36,7 @@ class PreviousBackupsIT {
                 + Files.writeString(backups.resolve("key"), "correct horse battery");
         swarm.createSecret("password", "hunter2");
         swarm.skep("backup-target create offsite --password-secret password --repository " + backups);
-        swarm.skep("service create -q --name db --mount src=data,dst=/data busybox sleep 90032");
+        swarm.skep("service create -q --update-monitor 100ms --name db --mount src=data,dst=/data busybox sleep 90032");
         swarm.skep("task exec db.1 sh -c 'echo saved >/data/rows'");
         swarm.skep("volume backup data --target offsite");
         swarm.skep("swarm backup " + file);

@@ -1,13 +1,14 @@
 package org.skep.itests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.skep.api.testing.Requirement.PREVIOUS_RELEASE;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
 import org.skep.itests.cluster.support.ConfigWriters;
 import org.skep.itests.cluster.support.ReleaseUpgrade;
@@ -15,6 +16,7 @@ import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** The short form of {@code itests/bench/run releases}: three managers, without workers and without requests. */
+@Requires(PREVIOUS_RELEASE)
 class PreviousReleaseIT {
 
     private static final String RELEASE = System.getenv().getOrDefault("SKEP_PREVIOUS_RELEASE", "");
@@ -24,7 +26,6 @@ class PreviousReleaseIT {
 
     @Test
     void rollsBackAndUpgradesWithoutLosingWritesOrTasks() {
-        assumeFalse(RELEASE.isEmpty(), "skipped: needs SKEP_PREVIOUS_RELEASE=$(.ci/build-release)");
         ReleaseUpgrade release = new ReleaseUpgrade(hosts.all(), new Distribution(Path.of(RELEASE)));
         SwarmFixture swarm = release.swarm();
         swarm.skep("service create --detach --name work --mode global any sleep 90024");

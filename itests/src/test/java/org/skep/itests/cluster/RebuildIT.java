@@ -1,6 +1,13 @@
 package org.skep.itests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.BUILDX;
+import static org.skep.api.testing.Requirement.HAPROXY;
+import static org.skep.api.testing.Requirement.OPENSSL;
+import static org.skep.api.testing.Requirement.POSTGRESQL;
+import static org.skep.api.testing.Requirement.PSYCOPG;
+import static org.skep.api.testing.Requirement.RESTIC;
+import static org.skep.api.testing.Requirement.SEAWEEDFS;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +21,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.file.DirectoryTree;
+import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
 import org.skep.itests.cluster.support.S3Server;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -25,6 +33,7 @@ import org.skep.itests.hosts.VirtualHosts;
  * Backs up {@code examples/shop} to S3 while it takes orders, destroys its three hosts, and restores it on new hosts.
  * The backup also has a failed update, and a volume that is named after its host.
  */
+@Requires({BUILDX, HAPROXY, OPENSSL, RESTIC, SEAWEEDFS, POSTGRESQL, PSYCOPG})
 class RebuildIT {
 
     @RegisterExtension

@@ -1,17 +1,16 @@
 package org.skep.itests.cluster;
 
-import org.junit.jupiter.api.AfterAll;
-import static org.skep.api.testing.Requirement.HAPROXY;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.HAPROXY;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 import static org.skep.itests.cluster.support.SwarmFixture.table;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.FaultySite;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -27,7 +26,6 @@ abstract class ReleaseCases extends SharedSwarmCases {
     private static final String ADDED_SERVICE = "  added: {image: busybox, command: sleep 1d, stop_grace_period: 1s}\n";
 
     private VirtualHost client;
-
 
     ReleaseCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);

@@ -1,9 +1,7 @@
 package org.skep.itests.cluster;
 
-import org.junit.jupiter.api.AfterAll;
-import static org.skep.api.testing.Requirement.HAPROXY;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.HAPROXY;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 import static org.skep.itests.cluster.support.SwarmFixture.table;
 
@@ -11,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
@@ -23,8 +22,6 @@ abstract class RouteTrafficCases extends SharedSwarmCases {
 
     private static final String SITE = "shop.test";
     private static final String UI = "http://127.0.0.1:8023";
-
-
 
     RouteTrafficCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);

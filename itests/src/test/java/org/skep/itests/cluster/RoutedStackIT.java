@@ -1,9 +1,7 @@
 package org.skep.itests.cluster;
 
-import static org.skep.api.testing.Requirement.OLD_ENGINES;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.skep.api.testing.Requirement.OLD_ENGINES;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,11 +15,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.cluster.support.TaskContainer;
 import org.skep.itests.cluster.support.TrafficGenerator;
-import org.skep.itests.hosts.HostEngine;
 import org.skep.itests.hosts.RemoteClient;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;

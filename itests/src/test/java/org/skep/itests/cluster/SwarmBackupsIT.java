@@ -1,8 +1,7 @@
 package org.skep.itests.cluster;
 
-import static org.skep.api.testing.Requirement.RESTIC;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.RESTIC;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.cluster.support.WebhookReceiver;

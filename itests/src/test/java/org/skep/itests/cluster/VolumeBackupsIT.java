@@ -1,11 +1,9 @@
 package org.skep.itests.cluster;
 
-import org.skep.api.testing.Program;
-import static org.skep.api.testing.Requirement.SSHD;
-import static org.skep.api.testing.Requirement.SEAWEEDFS;
-import static org.skep.api.testing.Requirement.RESTIC;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.RESTIC;
+import static org.skep.api.testing.Requirement.SEAWEEDFS;
+import static org.skep.api.testing.Requirement.SSHD;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Program;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner;
 import org.skep.itests.cluster.support.S3Server;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -115,7 +115,8 @@ class VolumeBackupsIT {
                         "StrictModes no",
                         "PidFile none",
                         "Subsystem sftp internal-sftp"));
-        BackgroundProcess sshd = startServer("sshd", "mkdir -p /run/sshd; exec " + Program.pathOf("sshd") + " -D -e -f " + config);
+        BackgroundProcess sshd =
+                startServer("sshd", "mkdir -p /run/sshd; exec " + Program.pathOf("sshd") + " -D -e -f " + config);
         try (sshd) {
             SwarmFixture.eventually(
                     "the SFTP server is ready",

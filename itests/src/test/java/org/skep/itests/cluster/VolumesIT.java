@@ -1,12 +1,9 @@
 package org.skep.itests.cluster;
 
-import org.skep.api.testing.Program;
-import static org.skep.api.testing.Requirement.ATTR;
-import static org.skep.api.testing.Requirement.RSYNC;
-import static org.skep.api.testing.Requirement.POSTGRESQL;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.ATTR;
+import static org.skep.api.testing.Requirement.POSTGRESQL;
+import static org.skep.api.testing.Requirement.RSYNC;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
 import java.io.IOException;
@@ -19,6 +16,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Program;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.MovingDatabase;
 import org.skep.itests.cluster.support.SwarmFixture;

@@ -1,11 +1,10 @@
 package org.skep.itests.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.HAPROXY;
 import static org.skep.api.testing.Requirement.KNOT;
 import static org.skep.api.testing.Requirement.OPENSSL;
 import static org.skep.api.testing.Requirement.PEBBLE;
-import static org.skep.api.testing.Requirement.HAPROXY;
-import org.skep.api.testing.Requires;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 import static org.skep.itests.cluster.support.SwarmFixture.table;
 
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.cluster.support.PebbleServer;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.BackgroundProcess;

@@ -1,6 +1,5 @@
 package org.skep.itests.differential;
 
-import org.skep.itests.cluster.support.SwarmFixture;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.skep.itests.ProcessRunner.Result;
+import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.peer.OrchestratorDriver;
 

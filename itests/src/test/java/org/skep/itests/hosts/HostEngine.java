@@ -112,23 +112,29 @@ public final class HostEngine {
     public void awaitReady() {
         await("the engine of " + host + " is ready, see " + host.home().resolve("dockerd.log"))
                 .atMost(START_TIMEOUT)
-                .pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(200))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(200))
                 .until(() -> docker("version").status() == 0);
     }
 
     /** Loads the test images into all engines, so that the image IDs are the same on every host. */
     static void loadImages(List<VirtualHost> hosts) {
         String archive = hosts.get(0).engine().imageArchive().toString();
-        hosts.parallelStream().forEach(host -> host.engine().docker("load", "-q", "-i", archive).expectSuccess());
+        hosts.parallelStream()
+                .forEach(host ->
+                        host.engine().docker("load", "-q", "-i", archive).expectSuccess());
     }
 
     /** Builds the test images once for each kind of engine, because the engines save different formats. */
     private Path imageArchive() {
-        String kind = docker("info", "--format", "{{.ServerVersion}}-{{.Driver}}").expectSuccess().strip();
+        String kind = docker("info", "--format", "{{.ServerVersion}}-{{.Driver}}")
+                .expectSuccess()
+                .strip();
         Path script = Distribution.sources().resolve(".ci/images");
         return Distribution.sharedFile("images-" + kind + ".tar", script, file -> {
             host.run(script.toString()).expectSuccess();
-            docker("save", "-o", file.toString(), "busybox", "alpine", "web", "crash").expectSuccess();
+            docker("save", "-o", file.toString(), "busybox", "alpine", "web", "crash")
+                    .expectSuccess();
         });
     }
 

@@ -1,11 +1,10 @@
 package org.skep.itests.hosts;
 
-import static org.skep.api.testing.Requirement.TUN_DEVICE;
-import static org.skep.api.testing.Requirement.FAKETIME;
-import static org.skep.api.testing.Requirement.STRACE;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.skep.api.testing.Requirement.FAKETIME;
+import static org.skep.api.testing.Requirement.STRACE;
+import static org.skep.api.testing.Requirement.TUN_DEVICE;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Tests the virtual hosts that the other tests rely on. */

@@ -1,24 +1,20 @@
 package org.skep.itests.hosts;
 
-import static org.skep.api.testing.Requirement.E2FSPROGS;
-import static org.skep.api.testing.Requirement.CONNTRACK;
-import static org.skep.api.testing.Requirement.NFTABLES;
-import static org.skep.api.testing.Requirement.IPTABLES;
-import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
-import static org.skep.api.testing.Requirement.DOCKERD;
-import static org.skep.api.testing.Requirement.DOCKERD_28;
-import static org.skep.api.testing.Requirement.BUSYBOX;
-import static org.skep.api.testing.Requirement.CURL;
-import static org.skep.api.testing.Requirement.SSH;
-import static org.skep.api.testing.Requirement.PROCPS;
-import static org.skep.api.testing.Requirement.IPROUTE;
-import static org.skep.api.testing.Requirement.MOUNTS;
-import org.junit.jupiter.api.extension.ConditionEvaluationResult;
-import org.junit.jupiter.api.extension.ExecutionCondition;
-import org.skep.api.testing.Requirement;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.BUSYBOX;
+import static org.skep.api.testing.Requirement.CONNTRACK;
+import static org.skep.api.testing.Requirement.CURL;
+import static org.skep.api.testing.Requirement.DOCKERD;
+import static org.skep.api.testing.Requirement.DOCKERD_28;
+import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
+import static org.skep.api.testing.Requirement.E2FSPROGS;
+import static org.skep.api.testing.Requirement.IPROUTE;
+import static org.skep.api.testing.Requirement.IPTABLES;
+import static org.skep.api.testing.Requirement.MOUNTS;
+import static org.skep.api.testing.Requirement.NFTABLES;
+import static org.skep.api.testing.Requirement.PROCPS;
+import static org.skep.api.testing.Requirement.SSH;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,10 +27,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.opentest4j.TestAbortedException;
+import org.skep.api.testing.Requirement;
 import org.skep.itests.Distribution;
 import org.skep.itests.ProcessRunner;
 import org.skep.itests.ProcessRunner.Result;
@@ -48,7 +47,8 @@ import org.skep.itests.ProcessRunner.Result;
  * {@code target/work}. The tests are skipped without root or the hosts' programs.
  */
 public final class VirtualHosts
-        implements ExecutionCondition, BeforeAllCallback,
+        implements ExecutionCondition,
+                BeforeAllCallback,
                 BeforeEachCallback,
                 AfterAllCallback,
                 TestExecutionExceptionHandler,
@@ -110,7 +110,8 @@ public final class VirtualHosts
         }
         List<Requirement> required = new ArrayList<>(List.of(MOUNTS, IPROUTE, PROCPS, SSH, CURL, BUSYBOX));
         if (enginesEnabled) {
-            required.addAll(List.of(containerdHosts > 0 ? DOCKERD_28 : DOCKERD, DOCKER_CLIENT, IPTABLES, NFTABLES, CONNTRACK));
+            required.addAll(
+                    List.of(containerdHosts > 0 ? DOCKERD_28 : DOCKERD, DOCKER_CLIENT, IPTABLES, NFTABLES, CONNTRACK));
         }
         if (diskMebibytes > 0) {
             required.add(E2FSPROGS);
@@ -218,7 +219,8 @@ public final class VirtualHosts
 
     /** Returns the hosts' logs since {@link #resetDiagnostics}, and also writes them to the hosts' directory. */
     public String collectDiagnostics(String failure) {
-        String text = "%s%n%sThe hosts are kept in itests/target/work/%s%n".formatted(failure, diagnostics.text(), home.getFileName());
+        String text = "%s%n%sThe hosts are kept in itests/target/work/%s%n"
+                .formatted(failure, diagnostics.text(), home.getFileName());
         try {
             Files.writeString(home.resolve("diagnosis.txt"), text, CREATE, APPEND);
         } catch (IOException e) {

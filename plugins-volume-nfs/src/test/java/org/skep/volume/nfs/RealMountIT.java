@@ -1,13 +1,11 @@
 package org.skep.volume.nfs;
 
-import static org.skep.api.testing.Requirement.USER_MODE_LINUX;
-import static org.skep.api.testing.Requirement.NFS;
-import static org.skep.api.testing.Requirement.IPROUTE;
-import static org.skep.api.testing.Requirement.TUN_DEVICE;
-import static org.skep.api.testing.Requirement.MOUNTS;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.IPROUTE;
+import static org.skep.api.testing.Requirement.MOUNTS;
+import static org.skep.api.testing.Requirement.NFS;
+import static org.skep.api.testing.Requirement.TUN_DEVICE;
+import static org.skep.api.testing.Requirement.USER_MODE_LINUX;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +13,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.testing.Requires;
 
 /** Tests the driver against a real kernel and NFS server, in a dedicated guest. See {@code src/test/guest/run}. */
 @Requires({MOUNTS, TUN_DEVICE, IPROUTE, NFS, USER_MODE_LINUX})

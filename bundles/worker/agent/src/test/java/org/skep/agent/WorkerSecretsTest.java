@@ -1,10 +1,8 @@
 package org.skep.agent;
 
-import static org.skep.api.testing.Requirement.ROOT;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.ROOT;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -31,6 +29,7 @@ import org.skep.api.runtime.TaskExit;
 import org.skep.api.runtime.TaskFile;
 import org.skep.api.testing.FakeHost.Behaviour;
 import org.skep.api.testing.FakeRuntimeDriver;
+import org.skep.api.testing.Requires;
 import org.skep.api.testing.Workload;
 import org.skep.protocol.Assignment;
 import org.skep.protocol.AssignmentChange;

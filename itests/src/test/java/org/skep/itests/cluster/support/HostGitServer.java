@@ -1,7 +1,7 @@
 package org.skep.itests.cluster.support;
 
-import org.skep.api.testing.Program;
 import java.util.List;
+import org.skep.api.testing.Program;
 import org.skep.itests.hosts.BackgroundProcess;
 import org.skep.itests.hosts.VirtualHost;
 

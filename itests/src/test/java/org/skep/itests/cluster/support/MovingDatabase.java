@@ -1,8 +1,5 @@
 package org.skep.itests.cluster.support;
 
-import java.util.concurrent.locks.LockSupport;
-import java.time.Duration;
-import org.skep.api.testing.Program;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
@@ -10,12 +7,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.api.testing.Program;
 import org.skep.itests.ProcessRunner;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.hosts.VirtualHost;
@@ -160,7 +160,8 @@ public final class MovingDatabase implements AutoCloseable {
                         "sh",
                         "-c",
                         "[ -e /run/rsync ] || { touch /run/rsync && mount --bind $1 /run/rsync && mount --bind $0 $1; }",
-                        control.resolve("rsync").toString(), Program.pathOf("rsync"))
+                        control.resolve("rsync").toString(),
+                        Program.pathOf("rsync"))
                 .expectSuccess();
         set(phase == Phase.COPYING ? "slow" : "hold-stop");
         swarm.skep("volume move -d " + VOLUME + " --to " + destination.name());

@@ -1,6 +1,5 @@
 package org.skep.itests.cluster.support;
 
-import org.awaitility.pollinterval.PollInterval;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.pollinterval.PollInterval;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.hosts.VirtualHost;
 
@@ -28,7 +28,8 @@ public final class SwarmFixture {
     public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** Grows during a long wait, because each poll starts programs and takes CPU time from the daemons. */
-    public static final PollInterval POLL_INTERVAL = (count, previous) -> Duration.ofMillis(Math.min(100L * count, 700));
+    public static final PollInterval POLL_INTERVAL =
+            (count, previous) -> Duration.ofMillis(Math.min(100L * count, 700));
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -68,7 +69,8 @@ public final class SwarmFixture {
     /** Asserts that no host has firewall rules or interfaces of Skep, as after {@link #leaveAndStop}. */
     public void assertNoNetworkLeftovers() {
         for (VirtualHost host : all()) {
-            assertThat(host.run("sh", "-ec", "nft list tables; ip -br link; iptables -S").expectSuccess())
+            assertThat(host.run("sh", "-ec", "nft list tables; ip -br link; iptables -S")
+                            .expectSuccess())
                     .as("network leftovers on " + host)
                     .doesNotContainIgnoringCase("skep")
                     .doesNotContainPattern("\\bs[bv]\\d+");
@@ -347,7 +349,8 @@ public final class SwarmFixture {
         try {
             return await(description)
                     .atMost(timeout)
-                    .pollDelay(Duration.ZERO).pollInterval(POLL_INTERVAL)
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(POLL_INTERVAL)
                     .until(() -> attempt(value, reason), Optional::isPresent);
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(

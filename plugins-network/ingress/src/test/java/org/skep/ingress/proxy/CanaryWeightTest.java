@@ -1,13 +1,13 @@
 package org.skep.ingress.proxy;
 
-import static org.skep.api.testing.Requirement.HAPROXY;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.HAPROXY;
 
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.skep.api.testing.Requires;
 import org.skep.ingress.route.CanarySplit;
 
 /** Tests the share of canaries with HAProxy. */

@@ -1,9 +1,8 @@
 package org.skep.ingress.proxy;
 
-import static org.skep.api.testing.Requirement.HAPROXY;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.skep.api.testing.Requirement.HAPROXY;
 
 import java.io.BufferedReader;
 import java.net.ServerSocket;
@@ -22,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.testing.Requires;
 
 @Requires(HAPROXY)
 class HaproxyTest extends HaproxyFixture {

@@ -1,8 +1,7 @@
 package org.skep.ingress.proxy;
 
-import static org.skep.api.testing.Requirement.HAPROXY;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.HAPROXY;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.testing.Eventually;
+import org.skep.api.testing.Requires;
 import org.skep.ingress.route.Maintenance;
 import org.skep.ingress.traffic.Counts;
 import org.skep.ingress.traffic.LogFilter;

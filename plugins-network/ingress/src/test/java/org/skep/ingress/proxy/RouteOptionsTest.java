@@ -1,8 +1,7 @@
 package org.skep.ingress.proxy;
 
-import static org.skep.api.testing.Requirement.HAPROXY;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.HAPROXY;
 
 import java.io.IOException;
 import java.net.Socket;
@@ -18,6 +17,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.skep.api.swarm.SecretValue;
 import org.skep.api.testing.Eventually;
+import org.skep.api.testing.Requires;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.route.Maintenance;
 import org.skep.ingress.route.Passwords;

@@ -1,11 +1,10 @@
 package org.skep.git.remote;
 
-import static org.skep.api.testing.Requirement.OPENSSL;
-import static org.skep.api.testing.Requirement.SSH;
-import static org.skep.api.testing.Requirement.GIT;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.skep.api.testing.Requirement.GIT;
+import static org.skep.api.testing.Requirement.OPENSSL;
+import static org.skep.api.testing.Requirement.SSH;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.SecretValue;
+import org.skep.api.testing.Requires;
 import org.skep.git.testing.GitHttpsServer;
 import org.skep.git.testing.GitRepository;
 import org.skep.git.testing.GitSshServer;

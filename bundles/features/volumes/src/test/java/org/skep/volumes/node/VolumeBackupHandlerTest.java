@@ -1,10 +1,8 @@
 package org.skep.volumes.node;
 
-import static org.skep.api.testing.Requirement.SSH;
-import static org.skep.api.testing.Requirement.RESTIC;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.skep.api.testing.Requirement.RESTIC;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +20,7 @@ import org.skep.agent.volume.RestoreJournal;
 import org.skep.agent.volume.StagingDirectory;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.testing.Requires;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeBackupStep.Action;

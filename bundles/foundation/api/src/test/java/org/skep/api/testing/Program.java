@@ -52,7 +52,8 @@ public record Program(Path path) {
         List<String> command = new ArrayList<>(List.of("timeout", TIMEOUT, path.toString()));
         command.addAll(List.of(arguments));
         try {
-            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
             process.getOutputStream().close();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return process.onExit().join().exitValue() == 0 ? Optional.of(output) : Optional.empty();

@@ -37,7 +37,9 @@ public enum Requirement {
     IPROUTE("ip"),
     IPTABLES("iptables"),
     KNOT("knotd and kdig", () -> exists("knotd", "kdig")),
-    NFS("Debian's nfs-ganesha-vfs, mount.nfs and modprobe", () -> hasPackage("nfs-ganesha-vfs") && exists("ganesha.nfsd", "mount.nfs", "modprobe")),
+    NFS(
+            "Debian's nfs-ganesha-vfs, mount.nfs and modprobe",
+            () -> hasPackage("nfs-ganesha-vfs") && exists("ganesha.nfsd", "mount.nfs", "modprobe")),
     NFTABLES("nft"),
     OPENSSL("openssl", "3", "version"),
     PEBBLE("pebble"),
@@ -101,11 +103,15 @@ public enum Requirement {
 
     /** For tests that use a package's files where Debian installs them. */
     private static boolean hasPackage(String name) {
-        return Program.find("dpkg").flatMap(dpkg -> dpkg.output("--status", name)).orElse("").contains("ok installed");
+        return Program.find("dpkg")
+                .flatMap(dpkg -> dpkg.output("--status", name))
+                .orElse("")
+                .contains("ok installed");
     }
 
     private static boolean engineHasImages() {
         String address = EngineAddress.local().uri().toString();
-        return succeeds("docker", "--host", address, "image", "inspect", "busybox", "alpine", "web:v1", "web:v2", "crash");
+        return succeeds(
+                "docker", "--host", address, "image", "inspect", "busybox", "alpine", "web:v1", "web:v2", "crash");
     }
 }

@@ -1,7 +1,7 @@
 package org.skep.api.testing;
 
-import java.lang.annotation.Inherited;
 import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;

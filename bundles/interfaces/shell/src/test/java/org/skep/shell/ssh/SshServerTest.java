@@ -1,10 +1,8 @@
 package org.skep.shell.ssh;
 
-import static org.skep.api.testing.Requirement.SSH;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.SSH;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -13,7 +11,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -25,6 +22,7 @@ import org.apache.sshd.client.channel.ChannelExec;
 import org.apache.sshd.client.channel.ClientChannelEvent;
 import org.apache.sshd.client.session.ClientSession;
 import org.junit.jupiter.api.Test;
+import org.skep.api.testing.Requires;
 
 /** Tests the input, output and exit status of single SSH commands. */
 class SshServerTest extends SshServerSetup {

@@ -1,12 +1,10 @@
 package org.skep.raft.internal;
 
-import static org.skep.api.testing.Requirement.MOUNTS;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.MOUNTS;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -42,6 +40,7 @@ import org.skep.api.node.Endpoint;
 import org.skep.api.node.ManagerStart;
 import org.skep.api.node.NodeCredentials;
 import org.skep.api.node.NodeIdentity;
+import org.skep.api.testing.Requires;
 import org.skep.api.testing.TestAuthority;
 import org.skep.api.testing.ThrottlingProxy;
 import org.skep.protocol.Config;
@@ -532,7 +531,8 @@ class RaftClusterTest {
     @Requires(MOUNTS)
     void leaderWithFullDiskStepsDown() throws Exception {
         Path disk = Files.createDirectories(swarm.directory("a"));
-        assertThat(run("mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", disk.toString())).isTrue();
+        assertThat(run("mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", disk.toString()))
+                .isTrue();
         try {
             List<TestRaftManager> managers = startThree();
             Path filler = disk.resolve("filler");

@@ -1,10 +1,8 @@
 package org.skep.raft.internal;
 
-import static org.skep.api.testing.Requirement.MOUNTS;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.MOUNTS;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -23,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.ErrorKind;
 import org.skep.api.SkepException;
+import org.skep.api.testing.Requires;
 import org.skep.protocol.Config;
 import org.skep.store.Kind;
 

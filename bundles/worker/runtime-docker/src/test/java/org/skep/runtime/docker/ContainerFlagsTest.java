@@ -1,11 +1,10 @@
 package org.skep.runtime.docker;
 
-import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Files;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -42,6 +40,7 @@ import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskFile;
 import org.skep.api.runtime.TaskMount;
 import org.skep.api.testing.RecordingSink;
+import org.skep.api.testing.Requires;
 import org.skep.runtime.docker.client.EngineClient;
 import org.skep.runtime.docker.client.EngineGateway;
 import org.skep.runtime.docker.container.ContainerCreateRequest;

@@ -1,17 +1,17 @@
 package org.skep.runtime.docker;
 
 import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
-import org.skep.api.testing.Requires;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.ContainerConfig;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.testing.ExecContract;
+import org.skep.api.testing.Requires;
 import org.skep.api.testing.Workload;
 import org.skep.runtime.docker.client.EngineClient;
 

@@ -1,10 +1,9 @@
 package org.skep.runtime.docker;
 
-import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import com.github.dockerjava.api.command.BuildImageResultCallback;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,6 +47,7 @@ import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
 import org.skep.api.runtime.TaskMount;
 import org.skep.api.testing.RecordingSink;
+import org.skep.api.testing.Requires;
 import org.skep.runtime.docker.client.EngineClient;
 
 /** Tests the Docker-specific behavior of the runtime against a real engine. */

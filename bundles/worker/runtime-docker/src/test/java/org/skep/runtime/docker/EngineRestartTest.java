@@ -1,14 +1,13 @@
 package org.skep.runtime.docker;
 
-import static org.skep.api.testing.Requirement.BUSYBOX;
-import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
-import static org.skep.api.testing.Requirement.DOCKERD;
-import static org.skep.api.testing.Requirement.MOUNTS;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.BUSYBOX;
+import static org.skep.api.testing.Requirement.DOCKERD;
+import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
+import static org.skep.api.testing.Requirement.MOUNTS;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +25,7 @@ import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskExit;
 import org.skep.api.testing.RecordingSink;
+import org.skep.api.testing.Requires;
 import org.skep.runtime.docker.client.EngineClient;
 
 /** Tests tasks across a crash or restart of the engine. */

@@ -1,7 +1,5 @@
 package org.skep.runtime.docker;
 
-import com.github.dockerjava.api.exception.NotFoundException;
-import org.skep.api.SkepException;
 import org.skep.api.node.EngineAddress;
 import org.skep.runtime.docker.client.EngineClient;
 

@@ -1,10 +1,9 @@
 package org.skep.runtime.docker;
 
-import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.ContainerConfig;
@@ -27,6 +25,7 @@ import org.skep.api.runtime.LogSink;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskExit;
 import org.skep.api.testing.RecordingSink;
+import org.skep.api.testing.Requires;
 import org.skep.runtime.docker.client.EngineClient;
 
 /** Tests tasks that fail to start, exit immediately, ignore signals or flood their log. */

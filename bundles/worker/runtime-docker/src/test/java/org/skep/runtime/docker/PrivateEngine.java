@@ -1,7 +1,5 @@
 package org.skep.runtime.docker;
 
-import org.skep.api.testing.Program;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.api.testing.Eventually.eventually;
 
 import java.io.IOException;
@@ -15,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.skep.api.node.EngineAddress;
+import org.skep.api.testing.Program;
 
 /** A dedicated engine that a test may kill. It has no networks. */
 public final class PrivateEngine implements AutoCloseable {

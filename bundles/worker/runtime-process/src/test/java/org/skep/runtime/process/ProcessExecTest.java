@@ -1,11 +1,9 @@
 package org.skep.runtime.process;
 
-import static org.skep.api.testing.Requirement.ROOT;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.ROOT;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,6 +29,7 @@ import org.skep.api.runtime.ResourceLimits;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.testing.RecordingExec;
+import org.skep.api.testing.Requires;
 
 /** Tests the exec behavior that is specific to the process runtime. */
 class ProcessExecTest {

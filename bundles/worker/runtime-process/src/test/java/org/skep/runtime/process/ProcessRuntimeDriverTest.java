@@ -1,11 +1,9 @@
 package org.skep.runtime.process;
 
-import static org.skep.api.testing.Requirement.ROOT;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.ROOT;
 
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -45,6 +43,7 @@ import org.skep.api.runtime.TaskMount;
 import org.skep.api.testing.ExecContract;
 import org.skep.api.testing.FreePort;
 import org.skep.api.testing.RecordingSink;
+import org.skep.api.testing.Requires;
 import org.skep.api.testing.Workload;
 
 class ProcessRuntimeDriverTest extends ExecContract {

@@ -1,11 +1,9 @@
 package org.skep.volume.local;
 
-import static org.skep.api.testing.Requirement.MOUNTS;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.MOUNTS;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +21,7 @@ import org.skep.api.SkepException;
 import org.skep.api.mount.SystemMounter;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.testing.FakeMounter;
+import org.skep.api.testing.Requires;
 import org.skep.api.volume.VolumeDescription;
 import org.skep.api.volume.VolumeDriver;
 

@@ -1,12 +1,8 @@
 package org.skep.compose.projects.commands;
 
-import org.skep.api.testing.Program;
-import static org.skep.api.testing.Requirement.COMPOSE;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.skep.api.testing.Requirement.COMPOSE;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,12 +11,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.testing.Program;
+import org.skep.api.testing.Requires;
 import org.skep.compose.Dialect;
 import org.skep.compose.LocalFiles;
 import org.skep.compose.Problem;

@@ -1,17 +1,17 @@
 package org.skep.runtime.docker.container;
 
-import static org.skep.api.testing.Requirement.BUSYBOX;
-import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
-import static org.skep.api.testing.Requirement.DOCKERD;
-import static org.skep.api.testing.Requirement.MOUNTS;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.BUSYBOX;
+import static org.skep.api.testing.Requirement.DOCKERD;
+import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
+import static org.skep.api.testing.Requirement.MOUNTS;
 
 import com.github.dockerjava.api.model.HealthCheck;
 import com.github.dockerjava.api.model.HostConfig;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.skep.api.testing.Requires;
 import org.skep.runtime.docker.PrivateEngine;
 import org.skep.runtime.docker.client.EngineClient;
 

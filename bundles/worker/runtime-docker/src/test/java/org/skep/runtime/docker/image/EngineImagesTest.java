@@ -1,12 +1,10 @@
 package org.skep.runtime.docker.image;
 
-import static org.skep.api.testing.Requirement.BUILDX;
-import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.BUILDX;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,13 +22,13 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ImageBuild;
 import org.skep.api.runtime.NodeImages;
+import org.skep.api.testing.Requires;
 import org.skep.runtime.docker.LocalEngine;
 import org.skep.runtime.docker.client.EngineClient;
 

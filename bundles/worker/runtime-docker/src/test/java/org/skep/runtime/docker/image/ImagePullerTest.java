@@ -1,10 +1,9 @@
 package org.skep.runtime.docker.image;
 
-import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.api.testing.Eventually.eventually;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,10 +14,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ContainerConfig;
 import org.skep.api.runtime.TaskController;
+import org.skep.api.testing.Requires;
 import org.skep.runtime.docker.DockerRuntime;
 import org.skep.runtime.docker.LocalEngine;
 import org.skep.runtime.docker.StubRegistry;

@@ -1,9 +1,8 @@
 package org.skep.runtime.docker.image;
 
-import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
-import org.skep.api.testing.Requires;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,7 +13,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
@@ -22,6 +20,7 @@ import org.skep.api.runtime.ContainerConfig;
 import org.skep.api.runtime.RegistryCredentials;
 import org.skep.api.runtime.ResolvedImage;
 import org.skep.api.runtime.TaskController;
+import org.skep.api.testing.Requires;
 import org.skep.runtime.docker.DockerRuntime;
 import org.skep.runtime.docker.LocalEngine;
 import org.skep.runtime.docker.StubRegistry;
