@@ -1,5 +1,6 @@
 package org.skep.overlay.firewall;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -53,21 +54,21 @@ record DnsRedirectRules(Map<String, String> chainsByGateway, Map<String, Chain> 
             result.chainsByGateway.put(
                     "\"" + overlay.bridge() + "\" . " + overlay.address().hostAddress(), "goto " + chain);
             List<String> fallbacks = fallbackServers(config, overlay);
-            result.chains.put(
-                    chain,
-                    fallbacks.isEmpty()
-                            ? chain(PROTOCOLS + toLocalServer(config))
-                            : chain(
-                                    setServerAddress,
-                                    "udp dport set " + port,
-                                    "tcp dport set " + port,
-                                    PROTOCOLS + "socket transparent 0 " + toLocalServer(config),
-                                    "udp dport set 53",
-                                    "tcp dport set 53",
-                                    "ip daddr set " + overlay.address().hostAddress(),
-                                    Chain.roundRobin(PROTOCOLS, fallbacks)
-                                            .rules()
-                                            .get(0)));
+            List<String> rules = new ArrayList<>();
+            if (fallbacks.isEmpty()) {
+                rules.add(PROTOCOLS + toLocalServer(config));
+            } else {
+                rules.addAll(List.of(
+                        setServerAddress,
+                        "udp dport set " + port,
+                        "tcp dport set " + port,
+                        PROTOCOLS + "socket transparent 0 " + toLocalServer(config),
+                        "udp dport set 53",
+                        "tcp dport set 53",
+                        "ip daddr set " + overlay.address().hostAddress()));
+                rules.addAll(Chain.roundRobin(PROTOCOLS, fallbacks).rules());
+            }
+            result.chains.put(chain, new Chain("", rules));
         }
         return result;
     }

@@ -64,8 +64,9 @@ public record NftablesTable(String table, Map<String, Elements> collections, Map
             if (targets.isEmpty()) {
                 return new Chain("", List.of());
             }
+            String first = targets.iterator().next();
             // nft 0.9.8 cannot infer the type of targets with ports.
-            String type = targets.iterator().next().contains(" . ") ? "ip addr . port " : "";
+            String type = first.contains(" . ") ? "ip addr . port " : "";
             StringBuilder rule =
                     new StringBuilder(condition + "dnat " + type + "to numgen inc mod " + targets.size() + " map { ");
             int number = 0;
@@ -75,7 +76,9 @@ public record NftablesTable(String table, Map<String, Elements> collections, Map
                         .append(" : ")
                         .append(target);
             }
-            return new Chain("", List.of(rule.append(" }").toString()));
+            // A packet that passes the old rules during an update finds their map empty, and would be refused.
+            String fallback = condition + "dnat to " + first.replace(" . ", ":");
+            return new Chain("", List.of(rule.append(" }").toString(), fallback));
         }
     }
 

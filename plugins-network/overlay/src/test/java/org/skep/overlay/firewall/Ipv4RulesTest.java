@@ -60,7 +60,8 @@ class Ipv4RulesTest {
         assertThat(rules.chains().get("names_9100001").rules())
                 .containsSubsequence(
                         "meta l4proto { tcp, udp } socket transparent 0 dnat to 169.254.51.1:2353",
-                        "meta l4proto { tcp, udp } dnat to numgen inc mod 1 map { 0 : 10.0.1.242 }");
+                        "meta l4proto { tcp, udp } dnat to numgen inc mod 1 map { 0 : 10.0.1.242 }",
+                        "meta l4proto { tcp, udp } dnat to 10.0.1.242");
         assertThat(rules.chains().get("early").rules()).last().asString().endsWith("jump dns_zone");
     }
 
@@ -134,7 +135,9 @@ class Ipv4RulesTest {
 
         swarm.task("a", "one", 11, true);
         assertThat(rules(held).chains().get("udp_8125").rules())
-                .containsExactly("meta l4proto udp dnat ip addr . port to numgen inc mod 1 map { 0 : 10.0.0.11 . 80 }");
+                .containsExactly(
+                        "meta l4proto udp dnat ip addr . port to numgen inc mod 1 map { 0 : 10.0.0.11 . 80 }",
+                        "meta l4proto udp dnat to 10.0.0.11:80");
     }
 
     @Test
@@ -147,8 +150,10 @@ class Ipv4RulesTest {
         assertThat(rules().updateScript(before)).isEqualTo("""
                 flush chain ip skep tcp_8080
                 add rule ip skep tcp_8080 meta l4proto tcp dnat ip addr . port to numgen inc mod 2 map { 0 : 10.0.0.11 . 80, 1 : 10.0.0.21 . 80 }
+                add rule ip skep tcp_8080 meta l4proto tcp dnat to 10.0.0.11:80
                 flush chain ip skep vip_10_0_1_2
                 add rule ip skep vip_10_0_1_2 dnat to numgen inc mod 2 map { 0 : 10.0.1.11, 1 : 10.0.1.21 }
+                add rule ip skep vip_10_0_1_2 dnat to 10.0.1.11
                 """);
     }
 
