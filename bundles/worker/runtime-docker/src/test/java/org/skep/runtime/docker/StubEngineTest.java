@@ -453,8 +453,10 @@ class StubEngineTest {
     @Test
     void reportsOutOfMemoryRecordedAfterExit() throws Exception {
         TaskDescription description = TaskBuilder.shell("exit 3").on("n1");
+        // The exit must count as recent, however long the first request takes.
+        Instant finishedAt = Instant.now().plusSeconds(60);
         String killed = container("exited", description)
-                .replace("\"ExitCode\": 3", "\"ExitCode\": 137, \"FinishedAt\": \"" + Instant.now() + "\"");
+                .replace("\"ExitCode\": 3", "\"ExitCode\": 137, \"FinishedAt\": \"" + finishedAt + "\"");
         Iterator<String> records = List.of(killed, killed.replace("137", "137, \"OOMKilled\": true"))
                 .iterator();
         answer("/v1.45/containers/c1/json", records::next);
