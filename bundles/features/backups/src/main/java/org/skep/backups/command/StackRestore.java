@@ -109,7 +109,8 @@ public final class StackRestore implements ShellCommand {
             @Reference NodeDisk disk,
             @Reference NodeQueries queries,
             @Reference Features features) {
-        this(swarm, store, control, disk::target, queries, features, Poller.REAL_TIME);
+        // A method reference would fail when the manual is generated, which passes null dependencies.
+        this(swarm, store, control, stored -> disk.target(stored), queries, features, Poller.REAL_TIME);
     }
 
     StackRestore(
