@@ -5,6 +5,10 @@ import static org.awaitility.Awaitility.await;
 import static org.skep.api.testing.Requirement.DOCKER_CLIENT;
 
 import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,6 +81,15 @@ class DockerApiIT {
 
     private static String dockerOutput(String... arguments) {
         return docker(arguments).expectSuccess();
+    }
+
+    private static String get(String path) throws IOException {
+        try (SocketChannel api =
+                SocketChannel.open(UnixDomainSocketAddress.of(node.stateDir().resolve("docker.sock")))) {
+            api.write(StandardCharsets.UTF_8.encode(
+                    "GET " + path + " HTTP/1.1\r\nHost: skep\r\nConnection: close\r\n\r\n"));
+            return new String(Channels.newInputStream(api).readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     private static String runningTasks(String service) {
@@ -177,13 +190,13 @@ class DockerApiIT {
     }
 
     @Test
-    void errorsMatchDockerWording() {
+    void errorsMatchDockerWording() throws IOException {
         String self = dockerOutput("info", "--format", "{{.Swarm.NodeID}}").strip();
         assertThat(docker("node", "demote", self).expect(1).err()).contains("the last manager of the swarm");
-        // For "node inspect", older clients replace the message of the API with their own.
+        // Older clients replace the message of the API with their own.
         assertThat(docker("node", "inspect", "nobody").expect(1).err())
                 .containsPattern("node nobody not found|[Nn]o such node: nobody");
-        assertThat(docker("node", "rm", "nobody").expect(1).err()).contains("node nobody not found");
+        assertThat(get("/nodes/nobody")).contains("node nobody not found");
         assertThat(docker("ps", "--quiet").expectSuccess()).isEmpty();
         assertThat(docker("pull", "any").expect(1).err()).contains("it has no Docker Engine");
     }

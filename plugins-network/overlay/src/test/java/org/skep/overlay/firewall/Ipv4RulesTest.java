@@ -116,9 +116,9 @@ class Ipv4RulesTest {
         swarm.process("p", "two", 31000);
         NftablesTable rules = rules();
         assertThat(rules.chains().get("tcp_8080").rules())
-                .singleElement()
-                .asString()
-                .contains("192.0.2.2 . 31000");
+                .satisfiesExactly(
+                        rule -> assertThat(rule).contains("192.0.2.2 . 31000"),
+                        fallback -> assertThat(fallback).endsWith("dnat to 192.0.2.2:31000"));
         assertThat(rules.collections().get("outside").values()).containsOnlyKeys("192.0.2.2 . tcp . 31000");
     }
 
