@@ -36,6 +36,8 @@ class PreviousReleaseIT {
             writers.awaitProgress();
             release.upgrade();
             writers.awaitProgress();
+            release.rollBackIfPossible();
+            writers.awaitProgress();
             writers.stop();
             swarm.assertNoWritesLost(writers.acknowledged());
         }

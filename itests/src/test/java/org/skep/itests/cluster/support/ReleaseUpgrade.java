@@ -57,11 +57,17 @@ public final class ReleaseUpgrade {
         awaitComplete(oldVersion);
     }
 
-    /** Upgrades all hosts. If this build has a new state format, the swarm must then refuse a rollback. */
+    /** Upgrades all hosts. */
     public void upgrade() {
         swarm.skep("swarm upgrade " + Distribution.archiveFile());
         awaitComplete(newVersion);
+    }
+
+    /** Rolls back a complete upgrade. If this build has a new state format, the swarm must refuse the rollback. */
+    public void rollBackIfPossible() {
         if (sameStateFormat) {
+            swarm.skep("swarm upgrade --rollback");
+            awaitComplete(oldVersion);
             return;
         }
         SwarmFixture.eventually("the swarm has the new feature level", () -> swarm.managers().stream()
