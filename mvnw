@@ -149,7 +149,9 @@ exec_maven() {
   unset MVNW_VERBOSE MVNW_USERNAME MVNW_PASSWORD MVNW_REPOURL || :
   # Changed for Skep: list the skipped tests last, which a Maven plug-in cannot do.
   started=$(date +%s) status=0
-  "$MAVEN_HOME/bin/$MVN_CMD" "$@" || status=$?
+  "$MAVEN_HOME/bin/$MVN_CMD" "$@" &
+  trap 'kill $!; wait; exit 1' HUP INT TERM
+  wait $! || status=$?
   PERL_BADLANG=0 "$(dirname "$0")/.mvn/test-report" skips "$started" || :
   exit $status
 }

@@ -1,5 +1,5 @@
 # Sourced by benchmarks that run a Java class from itests. Compiles the classes only if they are out of date.
-archive=("$root"/distribution/target/skep-*.tar.gz)
+archive=$dist.tar.gz
 classpath=$root/itests/target/bench.classpath
 
 compile() { # OPTION...
@@ -7,7 +7,7 @@ compile() { # OPTION...
         test-compile org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath) && touch "$classpath"
 }
 
-if [[ ! -f $classpath || $(find "${archive[0]}" "$root"/{,itests/}pom.xml "$root/itests/src" -type f -newer "$classpath") ]]; then
+if [[ ! -f $classpath || $(find "$archive" "$root"/{,itests/}pom.xml "$root/itests/src" -type f -newer "$classpath") ]]; then
     echo "Compiling the tests" >&2
     # Compiling only itests takes seconds, but requires the other modules to be installed.
     compile >/dev/null 2>&1 || compile -am
@@ -15,7 +15,7 @@ fi
 
 run_java_bench() { # CLASS ARGUMENT...: runs a class that prints label|Skep|unit|peer for each result
     local status=0 what ours unit peer
-    java -XX:+UseSerialGC -Dskep.distribution="${archive[0]}" -Dskep.sources="$root" \
+    java -XX:+UseSerialGC -Dskep.distribution="$archive" -Dskep.sources="$root" \
         -Dskep.work="$root/itests/target/work" -cp "$root/itests/target/test-classes:$(<"$classpath")" \
         "$@" >"$work/results" || status=$?
     while IFS='|' read -r what ours unit peer; do
