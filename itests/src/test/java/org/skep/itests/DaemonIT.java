@@ -147,7 +147,8 @@ class DaemonIT {
     void promptKeepsTypedInputAcrossDaemonRestart(@TempDir Path directory) throws Exception {
         node.start();
         Path screen = directory.resolve("screen");
-        Process client = new ProcessBuilder("script", "-qfc", String.join(" ", node.skepCommand()), "/dev/null")
+        String command = "env TERM=xterm " + String.join(" ", node.skepCommand());
+        Process client = new ProcessBuilder("script", "-qfc", command, "/dev/null")
                 .redirectOutput(screen.toFile())
                 .start();
         try (Writer keys = client.outputWriter(StandardCharsets.UTF_8)) {
