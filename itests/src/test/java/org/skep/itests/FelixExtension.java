@@ -40,12 +40,16 @@ final class FelixExtension implements BeforeAllCallback, AfterAllCallback, Invoc
     /** The name of a property that holds a thread ID. Threads that start after the framework have higher IDs. */
     static final String FIRST_THREAD = "skep.itests.first-thread";
 
+    /** The name of a property that holds a working directory, which must be created outside the framework. */
+    static final String STATE_DIRECTORY = "skep.itests.state-directory";
+
     private StagedExamReactor reactor;
     private final Map<String, TestAddress> addresses = new HashMap<>();
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
         System.setProperty(FIRST_THREAD, Long.toString(new Thread().getId()));
+        System.setProperty(STATE_DIRECTORY, Distribution.workDirectory("wiring").toString());
         ExamSystem system = PaxExamRuntime.createTestSystem(options());
         TestProbeBuilder probe = system.createProbe();
         Class<?> type = context.getRequiredTestClass();
@@ -75,7 +79,8 @@ final class FelixExtension implements BeforeAllCallback, AfterAllCallback, Invoc
                         "org.awaitility.*",
                         "org.hamcrest.*",
                         "org.junit.*",
-                        "org.opentest4j")));
+                        "org.opentest4j",
+                        "org.skep.api.testing")));
         distribution.sharedPackages().forEach(name -> options.add(systemPackage(name)));
         for (Path jar : distribution.bundles()) {
             options.add(bundle(jar.toUri().toString()).startLevel(1));

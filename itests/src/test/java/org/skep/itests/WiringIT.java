@@ -142,7 +142,7 @@ public class WiringIT {
     }
 
     private static void register(BundleContext context) throws IOException {
-        Path stateDir = Distribution.workDirectory("wiring");
+        Path stateDir = Path.of(System.getProperty(FelixExtension.STATE_DIRECTORY));
         NodeConfig config = new NodeConfig(
                 "0-test",
                 stateDir,
