@@ -13,7 +13,7 @@ import java.util.List;
 public final class FeatureLevel {
 
     /** The level of this version. The first release reports no level, which counts as 0. */
-    public static final int KNOWN = 3;
+    public static final int KNOWN = 4;
 
     /** The first level that has swarm users, and at which the leader authorizes calls. */
     public static final int ACCESS_CONTROL = 2;
@@ -50,6 +50,9 @@ public final class FeatureLevel {
 
     /** The first level that has backups of the whole swarm, and restore tests. */
     public static final int SWARM_BACKUPS = 3;
+
+    /** The first level that stores what was serving before a release, and the users of work that runs later. */
+    public static final int SAFETY_RULES = 4;
 
     private FeatureLevel() {}
 
