@@ -120,6 +120,7 @@
     <docker-java.version>3.7.1</docker-java.version>
     <httpclient.version>5.6.5</httpclient.version>
     <httpcore.version>5.4.4</httpcore.version>
+    <commons-codec.version>1.22.1</commons-codec.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <jackson.version>2.23.1</jackson.version>
     <acme4j.version>4.0.0</acme4j.version>
@@ -652,6 +653,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>${commons-codec.version}</version>
       </dependency>
       <dependency>
         <groupId>dnsjava</groupId>

@@ -33,7 +33,7 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
 
     /** Identifies the configuration without its routes, servers and certificates. */
     String digest() throws IOException {
-        return Texts.digest(fixedSections("socket")).substring(0, DIGEST_LENGTH);
+        return Texts.digest(fixedSections("socket") + LoginChecker.script()).substring(0, DIGEST_LENGTH);
     }
 
     void write(ProxyPlan plan, Path socket) throws IOException {
@@ -50,6 +50,7 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
             }
         }
         Files.writeString(files.config(), text);
+        Files.writeString(files.loginScript(), LoginChecker.script());
         writeMap(files.hostMap(), plan.hosts());
         writeMap(files.routeMap(), plan.routeMap(backends));
         for (RuleMap map : RuleMap.values()) {
@@ -83,10 +84,17 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
     }
 
     private String fixedSections(String socket) throws IOException {
-        return global(socket) + defaults() + listeners() + log() + headerRules() + routingRules() + dashboard();
+        return global(socket)
+                + defaults()
+                + listeners()
+                + log()
+                + headerRules()
+                + routingRules()
+                + dashboard()
+                + OptionRules.TABLES;
     }
 
-    private static String global(String socket) throws IOException {
+    private String global(String socket) throws IOException {
         // Without noreuseport, HAProxy would silently share a port with another HAProxy.
         String common = """
                 global
@@ -100,7 +108,10 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
                     tune.buffers.limit %s
                     ssl-default-bind-options ssl-min-ver TLSv1.2
                     ssl-default-bind-ciphers ECDHE+AESGCM:ECDHE+CHACHA20
-                """.formatted(socket, BUFFER_KIB << 10, maxBuffers());
+                    .if feature(LUA)
+                    lua-load %s
+                    .endif
+                """.formatted(socket, BUFFER_KIB << 10, maxBuffers(), files.loginScript());
         return ProxyFiles.daemonUid() == 0 ? common + "    uid 65534\n    gid 65534\n" : common;
     }
 
@@ -116,7 +127,8 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
 
     /**
      * Without idle-close-on-response, a replaced process closes idle connections while clients send requests. TCP
-     * keepalive ends the waiting connections to a lost host.
+     * keepalive ends the waiting connections to a lost host. Without abortonclose, a request to a task that hangs
+     * stays open and uncounted for an hour after its client has left.
      */
     private static String defaults() {
         return """
@@ -125,6 +137,7 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
                     balance roundrobin
                     retries 3
                     option redispatch 1
+                    option abortonclose
                     option idle-close-on-response
                     option srvtcpka
                     srvtcpka-idle 5s
@@ -164,6 +177,7 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
                     log %s:%s len %s format raw local0
                     log-format "%s %s"
                     option dontlognull
+                    http-response set-var(txn.grpc) res.hdr_val(grpc-status)
                 """.formatted(
                 LogReceiver.ADDRESS, options.httpPort(), LogReceiver.MAX_BYTES, files.logToken(), Request.LOG_FORMAT);
     }

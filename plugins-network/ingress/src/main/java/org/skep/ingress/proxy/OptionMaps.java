@@ -3,6 +3,7 @@ package org.skep.ingress.proxy;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,24 +43,35 @@ record OptionMaps(Map<RuleMap, Map<String, String>> entries, Set<String> checked
     static OptionMaps of(List<Site> sites, List<Passwords> passwords, List<Maintenance> pages) {
         OptionMaps maps = new OptionMaps(new EnumMap<>(RuleMap.class), new HashSet<>());
         Stream.of(RuleMap.values()).forEach(map -> maps.entries.put(map, new TreeMap<>()));
-        Map<String, String> salts = new HashMap<>();
+        Map<String, Passwords> lists = new HashMap<>();
         for (Passwords users : passwords) {
             if (users.error().isEmpty()) {
-                salts.put(users.secret(), users.salt());
+                lists.put(users.secret(), users);
                 users.digests().forEach(digest -> maps.put(RuleMap.PASSWORDS, digest.reveal(), PRESENT));
             }
         }
         Map<String, String> messages =
                 pages.stream().collect(Collectors.toMap(Maintenance::target, Maintenance::message));
-        sites.forEach(site -> maps.add(site, salts, messages));
+        sites.forEach(site -> maps.add(site, lists, messages));
         return maps;
+    }
+
+    OptionMaps withServers(Collection<Set<Server>> pools) {
+        Map<String, String> idle = new TreeMap<>();
+        pools.stream()
+                .flatMap(Set::stream)
+                .filter(server -> server.weight() == 0)
+                .forEach(server -> idle.put(server.name(), PRESENT));
+        Map<RuleMap, Map<String, String>> all = new EnumMap<>(entries);
+        all.put(RuleMap.IDLE_SERVERS, idle);
+        return new OptionMaps(all, checkedHosts);
     }
 
     private void put(RuleMap map, String key, String value) {
         entries.get(map).put(key, value);
     }
 
-    private void add(Site site, Map<String, String> salts, Map<String, String> messages) {
+    private void add(Site site, Map<String, Passwords> lists, Map<String, String> messages) {
         List<Route> routes = Site.routes(List.of(site)).toList();
         for (Route route : routes) {
             Optional<String> message = Maintenance.targetsOf(route).stream()
@@ -67,7 +79,7 @@ record OptionMaps(Map<RuleMap, Map<String, String>> entries, Set<String> checked
                     .findFirst()
                     .map(messages::get);
             if (message.isPresent() || !route.options().equals(RouteOptions.NONE)) {
-                put(RuleMap.OPTIONS, route.address(), optionsValue(route.options(), salts, message));
+                put(RuleMap.OPTIONS, route.address(), optionsValue(route.options(), lists, message));
             }
             route.options().allow().stream()
                     .flatMap(subnet -> hexPrefixes(Cidr.parse(subnet).orElseThrow()))
@@ -81,7 +93,8 @@ record OptionMaps(Map<RuleMap, Map<String, String>> entries, Set<String> checked
         }
     }
 
-    private static String optionsValue(RouteOptions options, Map<String, String> salts, Optional<String> message) {
+    private static String optionsValue(RouteOptions options, Map<String, Passwords> lists, Optional<String> message) {
+        Optional<Passwords> users = Optional.ofNullable(lists.get(options.authSecret()));
         String flags = RouteAction.NONE
                 + (options.allow().isEmpty() ? "" : "a")
                 + (options.hsts() ? "h" : "")
@@ -92,10 +105,11 @@ record OptionMaps(Map<RuleMap, Map<String, String>> entries, Set<String> checked
                 flags,
                 options.authSecret().isEmpty()
                         ? RouteAction.NONE
-                        : salts.getOrDefault(options.authSecret(), NO_PASSWORDS),
+                        : users.map(Passwords::salt).orElse(NO_PASSWORDS),
                 Integer.toString(options.rateLimit()),
                 Long.toString(options.maxBody()),
-                message.map(OptionMaps::htmlInBase64).orElse(RouteAction.NONE));
+                message.map(OptionMaps::htmlInBase64).orElse(RouteAction.NONE),
+                users.flatMap(Passwords::hashesId).orElse(RouteAction.NONE));
     }
 
     /** Base64 has no character with a meaning in HAProxy's maps and commands. */

@@ -8,6 +8,8 @@ record OptionRules(ProxyFiles files) {
     /** For each backend. If the cookie's task is gone or does not respond, HAProxy chooses another task. */
     static final String BACKEND = "    use-server %[var(txn.task)] if { var(txn.task) -m found }\n";
 
+    static final String TABLES = "backend logins\n    stick-table type binary len 32 size 100k expire 7d\n";
+
     /** The order makes the rate limit apply to attempts to guess a password. */
     String frontend() {
         String text = "    http-request set-var(txn.options) var(txn.address),map_str(@OPTIONS@)\n" + paths()
@@ -83,11 +85,41 @@ record OptionRules(ProxyFiles files) {
                 if no_passwords || has_auth awaits_certificate !is_https
                     http-request set-var-fmt(txn.login) \
                 "%[var(txn.options),field(2,|)]%[req.fhdr(authorization),word(2,' ')]" if has_auth
+                    http-request set-var(txn.login_status) int(200) \
+                    if has_auth { var(txn.login),sha2(256),hex,map_str(@PASSWORDS@) -m found }
+                    acl logged_in var(txn.login_status) -m int 200
+                    @HASHES@
                     http-request deny status 401 content-type text/plain string "A password is required.\\n" \
                 hdr www-authenticate 'Basic realm="Restricted", charset="UTF-8"' \
-                if has_auth !{ var(txn.login),sha2(256),hex,map_str(@PASSWORDS@) -m found }
+                if has_auth !logged_in
                     http-request del-header authorization if has_auth
-                """.replace("@NO_PASSWORDS@", OptionMaps.NO_PASSWORDS);
+                """.replace("@NO_PASSWORDS@", OptionMaps.NO_PASSWORDS)
+                .replace("@HASHES@", hashedPassword().strip());
+    }
+
+    /**
+     * {@link LoginChecker} checks credentials once, and a table remembers the correct ones. The key contains the ID of
+     * the hashes, so a change of the secret ends all logins.
+     */
+    private static String hashedPassword() {
+        return """
+                    acl has_hashes var(txn.options),field(6,|) -m len gt 1
+                    acl hashed var(txn.credentials) -m reg ^[A-Za-z0-9+/=]{4,400}$
+                    http-request set-var(txn.credentials) "req.fhdr(authorization),word(2,' ')" \
+                        if has_hashes !logged_in
+                    http-request set-var(txn.list) var(txn.options),field(6,|) if hashed
+                    http-request set-var(txn.login) var(txn.list),concat(|,txn.credentials),sha2(256) if hashed
+                    http-request set-var(txn.login_status) var(txn.login),in_table(logins),iif(200,503) if hashed
+                    .if feature(LUA)
+                    http-request set-var(txn.subnet) var(txn.client),ipmask(32,64),hex if hashed !logged_in
+                    http-request lua.check-login if hashed !logged_in
+                    .endif
+                    http-request track-sc1 var(txn.login) table logins if hashed logged_in
+                    http-request deny status 429 content-type text/plain string "Too many logins.\\n" \
+                        hdr retry-after 1 if { var(txn.login_status) -m int 429 }
+                    http-request deny status 503 content-type text/plain string "The password cannot be checked.\\n" \
+                        if { var(txn.login_status) -m int 503 }
+                """;
     }
 
     /**
@@ -120,6 +152,7 @@ record OptionRules(ProxyFiles files) {
                     http-request set-var(txn.cookie_path) var(txn.address),regsub(^[^/]*/?,/) if sticky
                     http-request set-var(txn.task) \
                 req.fhdr(cookie),regsub([|],_,g),regsub(skep-task=,|),field(2,|),field(1,;) if sticky
+                    http-request unset-var(txn.task) if sticky { var(txn.task),map_str(@IDLE_SERVERS@) -m found }
                     http-response add-header set-cookie \
                 "skep-task=%s; Path=%[var(txn.cookie_path)]; HttpOnly; SameSite=Lax" \
                 if sticky !{ srv_name,strcmp(txn.task) -m int eq 0 }

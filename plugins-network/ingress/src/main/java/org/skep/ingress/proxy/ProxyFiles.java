@@ -45,6 +45,10 @@ record ProxyFiles(Path directory) {
         return directory.resolve("haproxy.log");
     }
 
+    Path loginScript() {
+        return directory.resolve("logins.lua");
+    }
+
     Path hostMap() {
         return directory.resolve("hosts.map");
     }

@@ -74,6 +74,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private final NodeConfig config;
     private final NodeTraffic traffic;
     private final UnansweredRequests unanswered;
+    private final LoginChecker logins = new LoginChecker();
     private final String nodeId;
     private final String dashboardAddress;
     private final AtomicBoolean updateScheduled = new AtomicBoolean();
@@ -178,6 +179,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         if (!thread.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             thread.shutdownNow();
         }
+        logins.close();
     }
 
     @Override
@@ -298,17 +300,20 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
             haproxy().apply(plan);
             applied = Optional.of(plan);
         }
+        Optional<String> loginProblem = logins.serve(haproxy(), passwords);
         return current.stream()
                 .flatMap(site -> site.bindings().stream())
                 .filter(binding -> binding.route().port() != 0 && servers.hasUnreachableTask(binding.serviceId()))
                 .findFirst()
                 .map(binding -> "cannot reach the tasks of service " + binding.serviceName()
                         + ", because this host has no overlay networks")
+                .or(() -> loginProblem)
                 .or(() -> logProblem);
     }
 
     private Optional<String> stop() throws IOException {
         traffic.stopListening();
+        logins.close();
         lacksLog = false;
         applied = Optional.empty();
         if (haproxy.isPresent() || TmpfsLocations.isAvailable()) {

@@ -71,7 +71,7 @@ record ProxyPlan(
                 settings.clientIpHeader(),
                 stripDepths,
                 dashboard);
-        return new ProxyPlan(options, hosts, routes, pools, certificates, optionMaps);
+        return new ProxyPlan(options, hosts, routes, pools, certificates, optionMaps.withServers(pools.values()));
     }
 
     /** @param backends the name of each pool's backend */

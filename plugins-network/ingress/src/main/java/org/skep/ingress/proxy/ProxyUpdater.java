@@ -62,7 +62,8 @@ final class ProxyUpdater {
         // A route gets its options before the route is served, and an option gets its users and clients first.
         Map<RuleMap, Map<String, String>> options = plan.optionMaps().entries();
         Map<RuleMap, Map<String, String>> oldOptions = new EnumMap<>(RuleMap.class);
-        for (RuleMap map : List.of(RuleMap.PASSWORDS, RuleMap.CLIENTS, RuleMap.PATHS, RuleMap.OPTIONS)) {
+        for (RuleMap map :
+                List.of(RuleMap.PASSWORDS, RuleMap.CLIENTS, RuleMap.PATHS, RuleMap.IDLE_SERVERS, RuleMap.OPTIONS)) {
             oldOptions.put(map, readMap(socket, files.map(map)));
             putEntries(socket, files.map(map), oldOptions.get(map), options.get(map));
         }

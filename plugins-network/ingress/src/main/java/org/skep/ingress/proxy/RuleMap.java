@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** The maps with the options of routes. {@link OptionRules} has the rules that read the maps. */
 enum RuleMap {
-    /** {@code FLAGS|SALT|RATE_LIMIT|MAX_BODY|MAINTENANCE_MESSAGE} by route, with a hyphen for a missing field. */
+    /** {@code FLAGS|SALT|RATE_LIMIT|MAX_BODY|MAINTENANCE_MESSAGE|HASHES_ID} by route, with a hyphen for a missing field. */
     OPTIONS,
     /** The keys are the digests of all {@link Passwords}. */
     PASSWORDS,
@@ -13,7 +13,10 @@ enum RuleMap {
      */
     CLIENTS,
     /** The route by its canonical form in hex, for the host names whose paths are checked. */
-    PATHS;
+    PATHS,
+
+    /** The keys are the names of the servers with the weight 0, which must also lose their sticky clients. */
+    IDLE_SERVERS;
 
     String fileName() {
         return name().toLowerCase(Locale.ROOT) + ".map";

@@ -36,4 +36,8 @@ record Server(String taskId, String address, int port, String source, boolean h2
                 + (source.isEmpty() ? "" : " source " + source)
                 + (h2c ? " proto h2" : "");
     }
+
+    static String taskIdOf(String name) {
+        return name.substring(0, Math.max(0, name.lastIndexOf('-')));
+    }
 }

@@ -1,5 +1,7 @@
 package org.skep.ingress.proxy;
 
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,20 +69,37 @@ final class TaskServers {
                                 && ingressAddress(task).isPresent());
     }
 
+    /** Returns the target port of each server of these tasks. */
+    Map<Server, Integer> routePorts(Collection<String> taskIds) {
+        Map<Server, Integer> ports = new HashMap<>();
+        for (String id : taskIds) {
+            NetworkMap.Task task = map.tasks().get(id);
+            if (task != null && task.serving()) {
+                task.routePorts().forEach(port -> server(task, port, /* h2c= */ false)
+                        .ifPresent(server -> ports.put(server, port)));
+            }
+        }
+        return ports;
+    }
+
     private Optional<Server> server(NetworkMap.Task task, Route route) {
+        return server(task, route.port(), route.h2c());
+    }
+
+    private Optional<Server> server(NetworkMap.Task task, int target, boolean h2c) {
         if (task.hostPorts().isEmpty()) {
-            return source.flatMap(local -> ingressAddress(task)
-                    .map(address -> new Server(task.id(), address, route.port(), local, route.h2c())));
+            return source.flatMap(
+                    local -> ingressAddress(task).map(address -> new Server(task.id(), address, target, local, h2c)));
         }
         // Nodes report their own addresses, so parse the address before it becomes part of a command.
         Optional<String> hostAddress = Optional.ofNullable(map.hosts().get(task.nodeId()))
                 .flatMap(host -> Cidr.parseAddress(host.dataAddress()))
                 .map(Cidr::hostAddress);
         return hostAddress.flatMap(address -> task.hostPorts().stream()
-                .filter(port -> port.protocol() == PublishedPort.Protocol.TCP && port.target() == route.port())
+                .filter(port -> port.protocol() == PublishedPort.Protocol.TCP && port.target() == target)
                 .filter(port -> RouteParser.isPort(Integer.toString(port.published())))
                 .findFirst()
-                .map(port -> new Server(task.id(), address, port.published(), "", route.h2c())));
+                .map(port -> new Server(task.id(), address, port.published(), "", h2c)));
     }
 
     private Optional<String> ingressAddress(NetworkMap.Task task) {

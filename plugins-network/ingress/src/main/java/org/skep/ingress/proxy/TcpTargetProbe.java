@@ -8,6 +8,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Component;
@@ -26,6 +28,7 @@ import org.skep.api.network.NetworkDriver;
 import org.skep.api.network.SwarmNetworks;
 import org.skep.ingress.route.Site;
 import org.skep.ingress.route.TargetProbe;
+import org.skep.ingress.route.TaskProbe;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * Connects to tasks as the proxy does. HAProxy's own results are not used, because a manager may run no proxy. All
  * references are optional, so that the commands that use this component are always available.
  */
-@Component(service = TargetProbe.class)
-public final class TcpTargetProbe implements TargetProbe {
+@Component(service = {TargetProbe.class, TaskProbe.class})
+public final class TcpTargetProbe implements TargetProbe, TaskProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpTargetProbe.class);
 
@@ -97,6 +100,21 @@ public final class TcpTargetProbe implements TargetProbe {
             throw new UncheckedIOException("cannot check the target ports of the routes", e);
         }
         return Set.copyOf(candidates.keySet());
+    }
+
+    @Override
+    public Map<String, Integer> findClosedPorts(Collection<String> taskIds) {
+        SwarmNetworks current = networks.get();
+        if (current == null || !current.isCurrent()) {
+            return Map.of();
+        }
+        Map<Server, Integer> ports = new TaskServers(current.now(), source, Map.of()).routePorts(taskIds);
+        try {
+            return probe(ports.keySet().stream()).stream()
+                    .collect(Collectors.toMap(Server::taskId, ports::get, Math::min));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot check the ports of the new tasks", e);
+        }
     }
 
     /** Connects to the servers in parallel, and returns the servers that refuse the connection or do not respond. */

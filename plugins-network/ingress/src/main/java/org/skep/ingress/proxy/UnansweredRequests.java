@@ -1,17 +1,21 @@
 package org.skep.ingress.proxy;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.skep.ingress.traffic.NodeTraffic;
+import org.skep.ingress.traffic.OpenRequests;
 
 /**
  * Finds the requests whose task closed the connection without a response. If the client uses HTTP/2 or has sent an
  * earlier request on its connection, HAProxy closes the request without a log line or an error count. Such a request
- * remains only as a session of the server that has no other result. Not thread-safe.
+ * remains only as a session of the server that has no other result. The open sessions without a result are the
+ * {@link OpenRequests}. Not thread-safe.
  */
 final class UnansweredRequests {
     /** The columns of {@code show stat} that count the other ends of a session. One session can add to two columns. */
@@ -28,9 +32,17 @@ final class UnansweredRequests {
             "wredis",
             "cli_abrt");
 
+    /** Polls are two seconds apart. */
+    private static final int POLLS_UNTIL_OVERDUE = 5;
+
     private final NodeTraffic traffic;
+
+    /** The number of sessions by server at each of the last polls, oldest first. */
+    private final Deque<Map<String, Long>> earlierSessions = new ArrayDeque<>();
     /** The sessions without a result that are already counted, by server. Null before the first poll. */
     private Map<String, Long> counted;
+
+    private AdminSocket polled;
 
     UnansweredRequests(NodeTraffic traffic) {
         this.traffic = traffic;
@@ -38,7 +50,16 @@ final class UnansweredRequests {
 
     /** Counts the new requests. Routes that share their servers cannot be told apart, so the first route gets all. */
     void poll(AdminSocket socket, ProxyPlan plan) throws IOException {
+        // The counters start again in a new process.
+        if (!socket.equals(polled)) {
+            earlierSessions.clear();
+            polled = socket;
+        }
         Map<String, Long> current = new HashMap<>();
+        Map<String, Long> sessions = new HashMap<>();
+        Map<String, Long> oldSessions =
+                earlierSessions.size() < POLLS_UNTIL_OVERDUE ? Map.of() : earlierSessions.remove();
+        Map<String, OpenRequests> open = new HashMap<>();
         List<String> lines = socket.run("show stat -1 4 -1").lines().toList();
         List<String> header = List.of(lines.get(0).split(","));
         for (String line : lines.subList(1, lines.size())) {
@@ -54,8 +75,15 @@ final class UnansweredRequests {
             if (atLeast > before) {
                 count(plan, fields[1], atLeast - before);
             }
+            sessions.put(server, column.applyAsLong("stot"));
+            long waiting = atMost - current.get(server);
+            long recent = sessions.get(server) - oldSessions.getOrDefault(server, 0L);
+            long overdue = Math.max(0, waiting - recent);
+            open.merge(Server.taskIdOf(fields[1]), new OpenRequests(waiting, overdue), OpenRequests::plus);
         }
         counted = current;
+        earlierSessions.add(sessions);
+        traffic.setOpenRequests(open);
     }
 
     private void count(ProxyPlan plan, String serverName, long requests) {

@@ -69,10 +69,17 @@ record ErrorComparison(long newRequests, long newErrors, long oldRequests, doubl
         return (p == 0 ? 0 : p * Math.log(p / q)) + (p == 1 ? 0 : (1 - p) * Math.log((1 - p) / (1 - q)));
     }
 
-    String describe() {
+    /** Adds requests of the new tasks whose result is not known yet. */
+    ErrorComparison withOpen(long requests) {
+        return new ErrorComparison(newRequests + requests, newErrors, oldRequests, oldShare);
+    }
+
+    /** @param verb what the tasks did with the requests, such as {@code failed} */
+    String describe(String verb) {
         return String.format(
                 Locale.ROOT,
-                "the new tasks failed %.1f%% of %d requests, and the old tasks %.1f%% of %d",
+                "the new tasks %s %.1f%% of %d requests, and the old tasks %.1f%% of %d",
+                verb,
                 100 * newShare(),
                 newRequests,
                 100 * oldShare,

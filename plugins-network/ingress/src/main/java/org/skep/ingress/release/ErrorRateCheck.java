@@ -2,12 +2,10 @@ package org.skep.ingress.release;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -17,27 +15,30 @@ import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.swarm.SwarmView;
-import org.skep.api.swarm.TaskInfo;
 import org.skep.api.swarm.Topic;
 import org.skep.api.swarm.UpdateInfo;
-import org.skep.ingress.traffic.RevisionTrafficQuery;
-import org.skep.ingress.traffic.RevisionTrafficQuery.Traffic;
-import org.skep.ingress.traffic.SwarmTraffic;
+import org.skep.ingress.route.TaskProbe;
 
 /**
  * The check {@code --update-max-error-rate}. Compares the revisions throughout an update, and passes a checkpoint after
- * the monitoring period. The counts are on the nodes, so a new leader continues the comparison.
+ * the monitoring period. The counts are on the nodes, so a new leader continues the comparison. A checkpoint also
+ * waits while a new task does not listen, until {@link ClosedPortCheck} fails the update.
  */
 @Component(service = Controller.class)
 public final class ErrorRateCheck implements Controller {
     /** A bad revision fails requests for about this long after there is enough evidence. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
+    /** How much longer a checkpoint waits for new tasks that have had requests, but no success. */
+    private static final Duration FIRST_SUCCESS_TIMEOUT = Duration.ofSeconds(30);
+
     private final NodeQueries queries;
+    private final TaskProbe probe;
 
     @Activate
-    public ErrorRateCheck(@Reference NodeQueries queries) {
+    public ErrorRateCheck(@Reference NodeQueries queries, @Reference TaskProbe probe) {
         this.queries = queries;
+        this.probe = probe;
     }
 
     @Override
@@ -65,66 +66,31 @@ public final class ErrorRateCheck implements Controller {
         if (services.isEmpty()) {
             return Optional.empty();
         }
-        Map<String, RevisionTrafficQuery.Update> updates = new HashMap<>();
-        services.forEach(service -> updates.put(service.id(), tasksOf(service, view, now)));
-        NodeQueries.Responses<RevisionTrafficQuery.Response> responses = queries.send(
-                RevisionTrafficQuery.QUERY, new RevisionTrafficQuery.Arguments(updates), SwarmTraffic.proxyNodes(view));
+        Map<String, RevisionTraffic> traffic = RevisionTraffic.collect(queries, view, services, now);
         for (ServiceInfo service : services) {
-            UpdateInfo update = service.checkedUpdate().orElseThrow();
-            Optional<String> failure = findFailure(
-                    service,
-                    responses.values().values().stream()
-                            .map(response -> response.updates().get(service.id()))
-                            .toList());
-            // The node that does not respond may be the only node with requests.
-            boolean monitored = update.waitsFor(ReleaseOptions.MAX_ERROR_RATE)
-                    && (updates.get(service.id()).newTasks().isEmpty()
-                            || responses.errors().isEmpty()
-                                    && !now.isBefore(
-                                            update.checkpoint().orElseThrow().plus(update.monitor())));
-            if (failure.isPresent() || monitored) {
+            RevisionTraffic requests = traffic.get(service.id());
+            Optional<String> failure = ReleaseOptions.percent(service.definition(), ReleaseOptions.MAX_ERROR_RATE)
+                    .map(requests::findFailure)
+                    .orElse(Optional.of(
+                            "the value of " + ReleaseOptions.MAX_ERROR_RATE.flag() + " is not a percentage"));
+            if (failure.isPresent()
+                    || isMonitored(service.checkedUpdate().orElseThrow(), requests, now)
+                            && probe.findClosedPorts(requests.tasks().newTasks())
+                                    .isEmpty()) {
                 swarm.update(tx -> decide(tx, service, failure));
             }
         }
         return Optional.of(POLL_INTERVAL);
     }
 
-    /** No old task stops for a canary, so an outdated task that has stopped may be the canary of an earlier update. */
-    private static RevisionTrafficQuery.Update tasksOf(ServiceInfo service, SwarmView view, Instant now) {
-        UpdateInfo update = service.checkedUpdate().orElseThrow();
-        boolean canaries = update.stage() != UpdateInfo.Stage.ROLLING;
-        List<TaskInfo> tasks = view.tasks(service.id());
-        return new RevisionTrafficQuery.Update(
-                tasks.stream()
-                        .filter(task -> task.outdated() && !(canaries && task.stopping()))
-                        .map(TaskInfo::id)
-                        .toList(),
-                tasks.stream()
-                        .filter(task -> !task.outdated())
-                        .map(TaskInfo::id)
-                        .toList(),
-                Duration.between(update.startedAt(), now));
-    }
-
-    private static Optional<String> findFailure(ServiceInfo service, List<Traffic> ofAllNodes) {
-        Optional<Double> margin = ReleaseOptions.percent(service.definition(), ReleaseOptions.MAX_ERROR_RATE);
-        if (margin.isEmpty()) {
-            return Optional.of("the value of " + ReleaseOptions.MAX_ERROR_RATE.flag() + " is not a percentage");
-        }
-        ErrorComparison comparison = ErrorComparison.of(ofAllNodes.stream()
-                .flatMap(traffic -> traffic.periods().stream())
-                .toList());
-        if (!comparison.exceeds(margin.get())) {
-            return Optional.empty();
-        }
-        Map<String, Long> paths = new TreeMap<>();
-        ofAllNodes.forEach(
-                traffic -> traffic.failedPaths().forEach((path, errors) -> paths.merge(path, errors, Long::sum)));
-        return Optional.of(comparison.describe()
-                + paths.entrySet().stream()
-                        .max(Map.Entry.comparingByValue())
-                        .map(worst -> "; most errors at " + worst.getKey())
-                        .orElse(""));
+    private static boolean isMonitored(UpdateInfo update, RevisionTraffic traffic, Instant now) {
+        Duration period = update.monitor().plus(traffic.lacksSuccess() ? FIRST_SUCCESS_TIMEOUT : Duration.ZERO);
+        // The node that does not respond may be the only node with requests.
+        return update.waitsFor(ReleaseOptions.MAX_ERROR_RATE)
+                && (traffic.tasks().newTasks().isEmpty()
+                        || traffic.complete()
+                                && !now.isBefore(
+                                        update.checkpoint().orElseThrow().plus(period)));
     }
 
     /** Does nothing if the update has moved on since the counts were requested. */

@@ -40,6 +40,45 @@ public final class LimitedRoutes {
                 }
             }
         }
+        checkSharedHosts(change, own, others);
+    }
+
+    /** The certificate and HSTS apply to a whole host name, and not only to the route that sets them. */
+    private static void checkSharedHosts(LimitedChange change, List<Route> own, List<Route> others) {
+        List<ServiceDefinition> unchanged = change.ownServices().stream()
+                .filter(service -> !service.name().equals(change.service().name()))
+                .toList();
+        List<Route> before = Stream.concat(own.stream(), others.stream()).toList();
+        List<Route> after = Stream.of(routes(List.of(change.service())), routes(unchanged), others.stream())
+                .flatMap(routes -> routes)
+                .toList();
+        for (String host : own.stream().map(Route::host).distinct().toList()) {
+            boolean affectsOthers = others.stream()
+                    .anyMatch(other -> other.host().equals(host)
+                            || Route.wildcardOf(other.host()).equals(host));
+            if (affectsOthers
+                    && (!tls(host, after).equals(tls(host, before))
+                            || hasHsts(host, after) && !hasHsts(host, before))) {
+                throw SkepException.user(
+                        ErrorCodes.FORBIDDEN,
+                        "service " + change.service().name() + ": cannot change tls or hsts of " + host
+                                + ", because the host name is in use outside your stacks",
+                        "keep these keys of the route, or ask an admin to change them");
+            }
+        }
+    }
+
+    private static Tls tls(String host, List<Route> routes) {
+        return routes.stream()
+                .filter(route -> route.host().equals(host))
+                .flatMap(route -> route.tls().stream())
+                .findFirst()
+                .orElseGet(() -> Tls.defaultFor(host));
+    }
+
+    private static boolean hasHsts(String host, List<Route> routes) {
+        return routes.stream()
+                .anyMatch(route -> route.host().equals(host) && route.options().hsts());
     }
 
     /** Whether the route belongs to a service that the view's user may see. */

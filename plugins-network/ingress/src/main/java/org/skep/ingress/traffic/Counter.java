@@ -13,16 +13,16 @@ final class Counter {
     private final Map<String, Long> failedPaths = new HashMap<>();
     private final long[] byClass = new long[5];
     private final long[] byLatency = new long[Counts.LATENCY_LIMITS.size() + 1];
-    private long errors;
+    private final long[] byResult = new long[RequestResult.values().length];
     private long connectionErrors;
     private long latencyMillis;
 
     void add(Request.Observed observed) {
         byClass[Math.min(observed.request().status() / 100, byClass.length) - 1]++;
-        errors += observed.isError() ? 1 : 0;
+        byResult[observed.result().ordinal()]++;
         String path = observed.request().path();
         // A route without an access log may have confidential paths.
-        if (observed.isError()
+        if (observed.result() == RequestResult.ERROR
                 && observed.logged()
                 && (failedPaths.size() < MAX_FAILED_PATHS || failedPaths.containsKey(path))) {
             failedPaths.merge(path, 1L, Long::sum);
@@ -41,15 +41,24 @@ final class Counter {
     void add(Counts counts) {
         Arrays.setAll(byClass, i -> byClass[i] + counts.byClass().get(i));
         Arrays.setAll(byLatency, i -> byLatency[i] + counts.byLatency().get(i));
-        errors += counts.errors();
+        byResult[RequestResult.ERROR.ordinal()] += counts.errors();
         connectionErrors += counts.connectionErrors();
         latencyMillis += counts.latencyMillis();
+    }
+
+    long requests() {
+        return Arrays.stream(byClass).sum();
+    }
+
+    /** Results other than errors include only the requests that were added one by one. */
+    long count(RequestResult result) {
+        return byResult[result.ordinal()];
     }
 
     Counts counts() {
         return new Counts(
                 Arrays.stream(byClass).boxed().toList(),
-                errors,
+                count(RequestResult.ERROR),
                 connectionErrors,
                 Arrays.stream(byLatency).boxed().toList(),
                 latencyMillis);

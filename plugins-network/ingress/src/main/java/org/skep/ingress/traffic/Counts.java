@@ -6,7 +6,7 @@ import java.util.List;
  * Counts of requests.
  *
  * @param byClass the responses with the status classes 1xx to 5xx
- * @param errors the responses of class 5xx, without maintenance pages
+ * @param errors the requests with the result {@link RequestResult#ERROR}
  * @param connectionErrors the requests for which the connection to a task failed, broke or timed out
  * @param byLatency the requests that reached a task, for each of the {@link #LATENCY_LIMITS} and for longer latencies
  * @param latencyMillis the sum of their latencies
@@ -19,6 +19,14 @@ public record Counts(List<Long> byClass, long errors, long connectionErrors, Lis
 
     public long requests() {
         return byClass.stream().mapToLong(count -> count).sum();
+    }
+
+    /** @param millis one of the {@link #LATENCY_LIMITS} */
+    long slowerThan(int millis) {
+        return byLatency.stream()
+                .skip(LATENCY_LIMITS.indexOf(millis) + 1L)
+                .mapToLong(count -> count)
+                .sum();
     }
 
     /** Returns NaN without requests. */

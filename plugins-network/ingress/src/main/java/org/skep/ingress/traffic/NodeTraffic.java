@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executors;
@@ -36,6 +39,7 @@ public final class NodeTraffic implements Departure {
         return thread;
     });
     private Optional<LogReceiver> receiver = Optional.empty();
+    private volatile Map<String, OpenRequests> openRequests = Map.of();
 
     @Activate
     public NodeTraffic(@Reference NodeConfig config) {
@@ -110,8 +114,21 @@ public final class NodeTraffic implements Departure {
                 task,
                 "");
         for (long i = 0; i < requests; i++) {
-            counters.add(new Request.Observed(request, 0, /* connectionError= */ true, /* logged= */ false));
+            counters.add(new Request.Observed(
+                    request, 0, /* connectionError= */ true, /* logged= */ false, RequestResult.ERROR));
         }
+    }
+
+    /** @param byTask the requests that currently wait for a response */
+    public void setOpenRequests(Map<String, OpenRequests> byTask) {
+        openRequests = Map.copyOf(byTask);
+    }
+
+    OpenRequests openRequests(List<String> tasks) {
+        return tasks.stream()
+                .map(openRequests::get)
+                .filter(Objects::nonNull)
+                .reduce(OpenRequests.NONE, OpenRequests::plus);
     }
 
     @Override

@@ -31,13 +31,13 @@ public record Request(
     public static final String LOG_OFF_FLAG = "q";
 
     /** The fields that the client controls are last, or encoded, so that they cannot shift the other fields. */
-    public static final String LOG_FORMAT = "%ci %[var(txn.client)] %ST %Ta %Tr %ts %s %[var(txn.options),field(1,|)]"
-            + " %[var(txn.address)] %[var(txn.host),bytes(0,253),url_enc] %HM %HPO";
+    public static final String LOG_FORMAT = "%ci %[var(txn.client)] %ST %Ta %Tr %ts/%[var(txn.grpc)] %s"
+            + " %[var(txn.options),field(1,|)] %[var(txn.address)] %[var(txn.host),bytes(0,253),url_enc] %HM %HPO";
 
     /** As in nginx. HAProxy reports no status, or a status that it never sent. */
     private static final int CLIENT_CLOSED = 499;
 
-    private static final String MAINTENANCE = "maintenance";
+    static final String MAINTENANCE = "maintenance";
     private static final int LOG_FIELDS = 12;
     private static final int LINE_FIELDS = 10;
     private static final int MAX_TEXT_LENGTH = 512;
@@ -47,13 +47,8 @@ public record Request(
      *
      * @param latencyMillis the time until the task's response began, so that long downloads do not count as slow
      */
-    record Observed(Request request, long latencyMillis, boolean connectionError, boolean logged) {
-
-        /** A maintenance page is intended. */
-        boolean isError() {
-            return request.status() >= 500 && !request.reason().equals(MAINTENANCE);
-        }
-    }
+    record Observed(
+            Request request, long latencyMillis, boolean connectionError, boolean logged, RequestResult result) {}
 
     /** Parses a line in the {@link #LOG_FORMAT}. */
     static Optional<Observed> observe(String line, long time) {
@@ -61,7 +56,8 @@ public record Request(
         if (fields.length < LOG_FIELDS) {
             return Optional.empty();
         }
-        String state = fields[5];
+        String state = fields[5].substring(0, 2);
+        int grpcStatus = grpcStatus(fields[5]);
         boolean clientClosed = state.equals("CC") || state.equals("CH") || state.equals("CQ") || state.equals("CR");
         int status = Integer.parseInt(fields[2]);
         if (clientClosed || status < 100) {
@@ -80,13 +76,20 @@ public record Request(
                 millis,
                 fields[8],
                 taskEnd > 0 ? fields[6].substring(0, taskEnd) : NONE,
-                reason(state, status));
+                grpcStatus == 0 ? reason(state, status) : "gRPC status " + grpcStatus);
         boolean connectionError = state.charAt(0) == 'S' || state.charAt(0) == 's';
         return Optional.of(new Observed(
                 request,
                 responseMillis < 0 ? millis : responseMillis,
                 connectionError,
-                !fields[7].contains(LOG_OFF_FLAG)));
+                !fields[7].contains(LOG_OFF_FLAG),
+                RequestResult.of(request, state, grpcStatus)));
+    }
+
+    /** A replaced process of an earlier version sends only the state. */
+    private static int grpcStatus(String stateAndStatus) {
+        String status = stateAndStatus.substring(Math.min(3, stateAndStatus.length()));
+        return status.isEmpty() || status.equals(NONE) || status.length() > 2 ? 0 : Integer.parseInt(status);
     }
 
     /** @param state HAProxy's termination state */
@@ -96,6 +99,7 @@ public record Request(
             case "SC", "sC", "sQ" -> "no task accepted the connection";
             case "SH" -> "the task closed the connection without a response";
             case "sH" -> "the task did not respond in time";
+            case "cR" -> "the client timed out, or sent a stream to a route with max-body";
             case "PH" -> "the task sent an invalid response";
             case "SD", "SL", "sD", "sL" -> "the task did not complete the response";
             case "LR", "PR" -> ownReason(status, state.equals("LR"));
@@ -118,7 +122,7 @@ public record Request(
             case 411 -> "large body without a length";
             case 413 -> "body too large";
             case 429 -> "rate limit";
-            case 503 -> returned ? MAINTENANCE : "the password's secret or the certificate is missing";
+            case 503 -> returned ? MAINTENANCE : "the password cannot be checked, or the certificate is missing";
             default -> "invalid request or ambiguous path";
         };
     }

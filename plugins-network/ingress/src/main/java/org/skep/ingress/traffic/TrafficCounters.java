@@ -2,6 +2,7 @@ package org.skep.ingress.traffic;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,11 +11,16 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** This node's counts: the totals since the daemon started, and the last minute in short periods. Thread-safe. */
+/**
+ * This node's counts: the totals since the daemon started, and the last minute in short periods. The tasks of updates
+ * also have long periods for a longer time. Thread-safe.
+ */
 final class TrafficCounters {
 
     static final long PERIOD_MILLIS = 2_000;
     private static final long MAX_WINDOW_MILLIS = 60_000;
+    static final long LONG_PERIOD_MILLIS = 10_000;
+    private static final long LONG_WINDOW_MILLIS = Duration.ofMinutes(30).toMillis();
 
     /** Removes the totals of removed routes and replaced tasks. */
     private static final long IDLE_MILLIS = Duration.ofHours(6).toMillis();
@@ -24,6 +30,10 @@ final class TrafficCounters {
     private final Deque<Period> periods = new ArrayDeque<>();
     private final Map<Key, Counter> totals = new HashMap<>();
     private final Map<Key, Long> lastUsed = new HashMap<>();
+    private final Deque<Period> longPeriods = new ArrayDeque<>();
+
+    /** When the long periods of each task were last requested. */
+    private final Map<String, Long> watched = new HashMap<>();
 
     /** @param task {@link Request#NONE} for the total of the route */
     record Key(String route, String task) {}
@@ -50,6 +60,16 @@ final class TrafficCounters {
         }
         Key key = new Key(observed.request().route(), observed.request().task());
         periods.getLast().counters().computeIfAbsent(key, any -> new Counter()).add(observed);
+        if (watched.containsKey(key.task())) {
+            if (longPeriods.isEmpty() || now - longPeriods.getLast().start() >= LONG_PERIOD_MILLIS) {
+                longPeriods.addLast(new Period(now, new HashMap<>()));
+            }
+            longPeriods
+                    .getLast()
+                    .counters()
+                    .computeIfAbsent(key, any -> new Counter())
+                    .add(observed);
+        }
     }
 
     private static long periodStart(long time) {
@@ -68,6 +88,8 @@ final class TrafficCounters {
         }
         lastUsed.values().removeIf(time -> now - time > IDLE_MILLIS);
         totals.keySet().retainAll(lastUsed.keySet());
+        watched.values().removeIf(time -> now - time > MAX_WINDOW_MILLIS);
+        longPeriods.removeIf(period -> now - period.start() > LONG_WINDOW_MILLIS);
     }
 
     private static void addTo(Map<Key, Counter> sums, Period period) {
@@ -109,6 +131,16 @@ final class TrafficCounters {
         expire(now);
         for (Period period : periods) {
             long age = (periodStart(now) - period.start()) / PERIOD_MILLIS;
+            period.counters().forEach((key, counter) -> visitor.visit(age, key.task(), counter));
+        }
+    }
+
+    /** Visits the long periods, and counts the next requests of these tasks in such periods. */
+    synchronized void forEachLongPeriod(Collection<String> tasks, PeriodVisitor visitor) {
+        long now = clock.getAsLong();
+        tasks.forEach(task -> watched.put(task, now));
+        for (Period period : longPeriods) {
+            long age = (now - period.start()) / LONG_PERIOD_MILLIS;
             period.counters().forEach((key, counter) -> visitor.visit(age, key.task(), counter));
         }
     }

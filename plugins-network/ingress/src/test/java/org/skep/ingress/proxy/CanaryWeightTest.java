@@ -40,4 +40,18 @@ class CanaryWeightTest extends HaproxyFixture {
     void dividesShareAmongCanaries() {
         assertThat(new CanarySplit(10, List.of()).weights(3, 2)).isEqualTo(new CanarySplit.Weights(6, 1));
     }
+
+    @Test
+    void movesStickyClientsOffACanaryWithoutAShare() throws Exception {
+        tasks.put("second", second.asTaskOf("web"));
+        route("web", "b.test:80,sticky=true");
+        canaryResponses(100);
+        String cookie = get("b.test", "/").replaceFirst("(?s).*(skep-task=[^;]+).*", "Cookie: $1\r\n");
+        canaryResponses(1);
+        assertThat(request(connect(httpPort), "b.test", "/", cookie)).contains("second received");
+
+        canaryResponses(0);
+
+        assertThat(request(connect(httpPort), "b.test", "/", cookie)).contains("first received", "skep-task=first");
+    }
 }

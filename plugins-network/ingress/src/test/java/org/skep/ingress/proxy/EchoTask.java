@@ -94,6 +94,12 @@ final class EchoTask implements AutoCloseable {
                 write(connection, "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\ndata: " + name + "\n\n");
                 // Keep the response open until the client leaves.
                 in.transferTo(Writer.nullWriter());
+            } else if (head.startsWith("GET /hang")) {
+                in.transferTo(Writer.nullWriter());
+            } else if (head.startsWith("GET /truncated")) {
+                write(connection, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx");
+            } else if (head.startsWith("GET /grpc/")) {
+                write(connection, "HTTP/1.0 200 OK\r\ngrpc-status: " + head.split("[/ ]")[3] + "\r\n\r\n");
             } else if (!head.startsWith("GET /crash")) {
                 skipBody(head, in);
                 String body = name + " received " + head;

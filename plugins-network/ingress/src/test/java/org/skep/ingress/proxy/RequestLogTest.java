@@ -1,6 +1,7 @@
 package org.skep.ingress.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.api.testing.Requirement.HAPROXY;
 
 import java.io.IOException;
@@ -8,12 +9,15 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +29,9 @@ import org.skep.ingress.traffic.LogFilter;
 import org.skep.ingress.traffic.LogQuery;
 import org.skep.ingress.traffic.LogReceiver;
 import org.skep.ingress.traffic.NodeTraffic;
+import org.skep.ingress.traffic.OpenRequests;
 import org.skep.ingress.traffic.Request;
+import org.skep.ingress.traffic.RevisionTrafficQuery;
 import org.skep.ingress.traffic.TrafficMetrics;
 import org.skep.ingress.traffic.TrafficQuery;
 
@@ -178,5 +184,53 @@ class RequestLogTest extends HaproxyFixture {
         unanswered.poll(socket, plan());
         assertThat(counts("a.test").errors()).isEqualTo(3);
         assertThat(counts("a.test").requests()).isEqualTo(6);
+    }
+
+    @Test
+    void countsFailuresThatHaveNoStatusOfClass5xx() throws Exception {
+        apply();
+        get("a.test", "/grpc/0");
+        get("a.test", "/grpc/5");
+        get("a.test", "/grpc/13");
+        get("a.test", "/truncated");
+        for (int timeoutMillis : List.of(50, 1_200)) {
+            Socket client = connect(httpPort);
+            client.setSoTimeout(timeoutMillis);
+            assertThatThrownBy(() -> request(client, "a.test", "/hang/" + timeoutMillis, ""))
+                    .isInstanceOf(SocketTimeoutException.class);
+        }
+
+        List<Request> log = awaitLog(6);
+        assertThat(counts("a.test").errors()).as("%s", log).isEqualTo(3);
+    }
+
+    @Test
+    void reportsRequestsThatStillWait() throws Exception {
+        apply();
+        AdminSocket socket = new Haproxy(files).findRunning().orElseThrow();
+        UnansweredRequests unanswered = new UnansweredRequests(traffic);
+        unanswered.poll(socket, plan());
+        RevisionTrafficQuery.Arguments update = new RevisionTrafficQuery.Arguments(
+                Map.of("web", new RevisionTrafficQuery.Update(List.of(), List.of("first"), Duration.ofHours(1))));
+        Callable<OpenRequests> open = () -> {
+            unanswered.poll(socket, plan());
+            return new RevisionTrafficQuery(traffic)
+                    .handle(update)
+                    .updates()
+                    .get("web")
+                    .details()
+                    .orElseThrow()
+                    .newOpen();
+        };
+
+        try (Socket hanging = connect(httpPort);
+                Socket stream = connect(httpPort)) {
+            EchoTask.write(stream, "GET / HTTP/1.1\r\nHost: a.test\r\nAccept: text/event-stream\r\n\r\n");
+            EchoTask.readHead(EchoTask.reader(stream));
+            EchoTask.write(hanging, "GET /hang HTTP/1.1\r\nHost: a.test\r\n\r\n");
+            Eventually.eventually("the request waits", () -> open.call().equals(new OpenRequests(1, 0)));
+            Eventually.eventually("the request is overdue", () -> open.call().equals(new OpenRequests(1, 1)));
+        }
+        Eventually.eventually("no request waits", () -> open.call().equals(OpenRequests.NONE));
     }
 }

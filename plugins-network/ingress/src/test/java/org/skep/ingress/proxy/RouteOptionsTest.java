@@ -289,4 +289,18 @@ class RouteOptionsTest extends HaproxyFixture {
         assertThat(get("x.a.test", "/p")).contains("location: https://x.a.test:" + httpsPort + "/p");
         assertThat(presentedChain("x.a.test")).isEqualTo(issued.chain()).isEqualTo(presentedChain("www.a.test"));
     }
+
+    @Test
+    void acceptsPasswordsWithSpacesOrQuotesAroundThem() throws Exception {
+        route("api", "b.test:80,tls=off,auth=secret:b");
+        passwords = List.of(users("b", "a:one \nb: two\n  c:three\nd:\"four\"\n  #e:five\nf:{PLAIN}six"));
+        apply();
+
+        for (String credentials : List.of("a:one", "b:two", "c:three", "d:four", "d:\"four\"", "f:six")) {
+            assertThat(status(send("b.test", "/", login(credentials))))
+                    .as(credentials)
+                    .isEqualTo(200);
+        }
+        assertThat(status(send("b.test", "/", login("#e:five")))).isEqualTo(401);
+    }
 }

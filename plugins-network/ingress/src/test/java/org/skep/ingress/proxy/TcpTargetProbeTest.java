@@ -56,4 +56,19 @@ class TcpTargetProbeTest {
 
         assertThat(probe.findClosed(List.of(redirect, API))).isEmpty();
     }
+
+    @Test
+    void reportsEachTaskWhoseRoutePortIsClosed() throws IOException {
+        try (EchoTask task = new EchoTask("open")) {
+            Map<String, List<PublishedPort>> ports = Map.of(
+                    "open",
+                    task.asTaskOf("web").hostPorts(),
+                    "closed",
+                    List.of(new PublishedPort(PublishedPort.Protocol.TCP, 80, FreePort.next())));
+            ports.forEach((id, published) -> networks.put(new NetworkMap.Task(
+                    id, "web", id, id, "node", Map.of(), published, true, List.of(), false, List.of(80))));
+
+            assertThat(probe.findClosedPorts(List.of("open", "closed", "gone"))).isEqualTo(Map.of("closed", 80));
+        }
+    }
 }

@@ -27,7 +27,7 @@ class ErrorComparisonTest {
         assertThat(fails()).isFalse();
         then(20, 0, 1, 1);
         assertThat(fails()).isTrue();
-        assertThat(ErrorComparison.of(periods).describe())
+        assertThat(ErrorComparison.of(periods).describe("failed"))
                 .isEqualTo("the new tasks failed 100.0% of 5 requests, and the old tasks 1.0% of 100");
     }
 

@@ -7,9 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.swarm.NodeQuery;
 import org.skep.api.swarm.NodeQueryHandler;
 import org.skep.api.swarm.ServiceInfo;
@@ -17,8 +20,13 @@ import org.skep.api.swarm.ServiceInfo.UpdateState;
 import org.skep.ingress.RouteController;
 import org.skep.ingress.route.CanarySplit;
 import org.skep.ingress.route.Route;
+import org.skep.ingress.route.TaskProbe;
+import org.skep.ingress.traffic.OpenRequests;
+import org.skep.ingress.traffic.RequestResult;
 import org.skep.ingress.traffic.RevisionTrafficQuery;
+import org.skep.ingress.traffic.RevisionTrafficQuery.Details;
 import org.skep.ingress.traffic.RevisionTrafficQuery.Period;
+import org.skep.ingress.traffic.RevisionTrafficQuery.Series;
 import org.skep.testkit.FakeNodeQueries;
 import org.skep.testkit.TestService;
 import org.skep.testkit.TestSwarm;
@@ -41,19 +49,25 @@ class ReleaseControllersTest {
 
                 @Override
                 public RevisionTrafficQuery.Response handle(RevisionTrafficQuery.Arguments arguments) {
-                    return new RevisionTrafficQuery.Response(
-                            Map.of(id, new RevisionTrafficQuery.Traffic(periods, Map.of("/cart", 9L, "/", 1L))));
+                    return new RevisionTrafficQuery.Response(Map.of(
+                            id, new RevisionTrafficQuery.Traffic(periods, Map.of("/cart", 9L, "/", 1L), details)));
                 }
             };
     private List<Period> periods = List.of();
     private boolean reachable = true;
+    private Optional<Details> details = Optional.empty();
+    private boolean listening = true;
+    private final TaskProbe probe =
+            tasks -> tasks.stream().filter(task -> !listening).collect(Collectors.toMap(task -> task, task -> 80));
     private String id;
 
     @BeforeEach
     void startUpdate() {
         swarm.start(new RouteController());
         swarm.start(new CanarySplitController());
-        swarm.start(new ErrorRateCheck(new FakeNodeQueries(any -> reachable ? Optional.of(node) : Optional.empty())));
+        swarm.start(new ErrorRateCheck(
+                new FakeNodeQueries(any -> reachable ? Optional.of(node) : Optional.empty()), probe));
+        swarm.start(new ClosedPortCheck(probe));
         id = swarm.deploy(web);
         pass(1);
         swarm.deploy(web.image("example:2"));
@@ -106,6 +120,58 @@ class ReleaseControllersTest {
         swarm.rollBack("web");
         pass(2);
         assertThat(split()).isEmpty();
+    }
+
+    @Test
+    void replacesNoTaskForACanaryThatDoesNotListen() throws InterruptedException {
+        listening = false;
+        swarm.swarm().update(tx -> tx.promote(id));
+        pass(65);
+
+        assertThat(service().updateMessage()).contains("paused", "has not accepted connections on port 80 for 60 s");
+        assertThat(swarm.runningImages("web")).hasSize(3).containsOnlyOnce("example:2");
+    }
+
+    @Test
+    void waitsForACanaryThatListensLate() {
+        listening = false;
+        pass(40);
+        listening = true;
+        pass(40);
+
+        assertThat(service().reason()).endsWith("waiting for promotion");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ERROR, true, 0, 20, failed 100.0%",
+        "ABANDONED, false, 0, 20, lost the client in 100.0%",
+        "ABANDONED, false, 100, 10, waiting for promotion",
+        "REJECTED, false, 10, 20, rejected 100.0%",
+        "REJECTED, false, 0, 8, waiting for promotion"
+    })
+    void comparesEachKindOfFailure(RequestResult result, boolean longTerm, int ofOld, int ofNew, String message) {
+        Series series = new Series(result, longTerm, List.of(new Period(0, 200, ofOld, 20, ofNew)));
+        details = Optional.of(new Details(List.of(series), OpenRequests.NONE, OpenRequests.NONE, 0));
+        pass(10);
+
+        assertThat(service().updateMessage()).contains(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a hang, 1, 0, 10, did not respond to 100.0%",
+        "too early to decide, 1, 0, 0, waiting for max-error-rate",
+        "long polling, 1, 200, 10, waiting for max-error-rate",
+        "an outage, 60, 0, 10, waiting for max-error-rate"
+    })
+    void comparesRequestsThatStillWait(String situation, int oldWaiting, int oldSlow, int overdue, String message) {
+        periods = List.of(new Period(0, 200, 0, 0, 0));
+        details = Optional.of(
+                new Details(List.of(), new OpenRequests(oldWaiting, 0), new OpenRequests(20, overdue), oldSlow));
+        pass(10);
+
+        assertThat(service().updateMessage()).as(situation).contains(message);
     }
 
     @Test

@@ -280,7 +280,7 @@ class RoutesTest {
 
         Map<String, String> causes = Map.of(
                 "ann:one\nhunter2", "line 2 is not user:password",
-                "ann:$apr1$hunter2", "store the password itself",
+                "ann:$apr1$hunter2", "line 1 has a hash that is damaged",
                 "a\0n\0n\0:\0hunter2", "save the file as UTF-8");
         causes.forEach((content, cause) -> {
             swarm.setSecret("users", content);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,5 +122,20 @@ class TrafficTest {
         assertThat(source.conditions()).hasSize(1);
         nodes.put(lost, counters);
         assertThat(source.conditions()).isEmpty();
+    }
+
+    @Test
+    void keepsTheCountsOfAnUpdateForMoreThanAMinute() {
+        TrafficCounters counters = nodes.values().iterator().next();
+        List<Long> errors = new ArrayList<>();
+        for (int i = 0; i < 7; i++) {
+            errors.clear();
+            counters.forEachLongPeriod(
+                    List.of("task"), (age, task, counter) -> errors.add(counter.count(RequestResult.ERROR)));
+            send(1, 500, 1);
+            swarm.advance(Duration.ofSeconds(27));
+        }
+
+        assertThat(errors).hasSize(6).containsOnly(1L);
     }
 }

@@ -1,0 +1,165 @@
+package org.skep.ingress.release;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.api.swarm.NodeQueries;
+import org.skep.api.swarm.ServiceInfo;
+import org.skep.api.swarm.SwarmView;
+import org.skep.api.swarm.TaskInfo;
+import org.skep.api.swarm.UpdateInfo;
+import org.skep.ingress.traffic.OpenRequests;
+import org.skep.ingress.traffic.RequestResult;
+import org.skep.ingress.traffic.RevisionTrafficQuery;
+import org.skep.ingress.traffic.RevisionTrafficQuery.Details;
+import org.skep.ingress.traffic.RevisionTrafficQuery.Period;
+import org.skep.ingress.traffic.RevisionTrafficQuery.Traffic;
+import org.skep.ingress.traffic.SwarmTraffic;
+
+/**
+ * The requests of an update's old and new tasks on all nodes. Decides whether the new tasks fail.
+ *
+ * @param complete whether all nodes have responded
+ */
+record RevisionTraffic(RevisionTrafficQuery.Update tasks, List<Traffic> nodes, boolean complete) {
+
+    /** A new revision may reject some more requests on purpose. */
+    private static final double MIN_REJECTED_MARGIN = 50;
+
+    /** Returns the traffic by service ID. Each service must have a checked update. */
+    static Map<String, RevisionTraffic> collect(
+            NodeQueries queries, SwarmView view, List<ServiceInfo> services, Instant now) throws InterruptedException {
+        Map<String, RevisionTrafficQuery.Update> updates = new HashMap<>();
+        services.forEach(service -> updates.put(service.id(), tasksOf(service, view, now)));
+        NodeQueries.Responses<RevisionTrafficQuery.Response> responses = queries.send(
+                RevisionTrafficQuery.QUERY, new RevisionTrafficQuery.Arguments(updates), SwarmTraffic.proxyNodes(view));
+        Map<String, RevisionTraffic> traffic = new HashMap<>();
+        updates.forEach((id, tasks) -> traffic.put(
+                id,
+                new RevisionTraffic(
+                        tasks,
+                        responses.values().values().stream()
+                                .map(response -> response.updates().get(id))
+                                .toList(),
+                        responses.errors().isEmpty())));
+        return traffic;
+    }
+
+    /** No old task stops for a canary, so an outdated task that has stopped may be the canary of an earlier update. */
+    private static RevisionTrafficQuery.Update tasksOf(ServiceInfo service, SwarmView view, Instant now) {
+        UpdateInfo update = service.checkedUpdate().orElseThrow();
+        boolean canaries = update.stage() != UpdateInfo.Stage.ROLLING;
+        List<TaskInfo> tasks = view.tasks(service.id());
+        return new RevisionTrafficQuery.Update(
+                tasks.stream()
+                        .filter(task -> task.outdated() && !(canaries && task.stopping()))
+                        .map(TaskInfo::id)
+                        .toList(),
+                tasks.stream()
+                        .filter(task -> !task.outdated())
+                        .map(TaskInfo::id)
+                        .toList(),
+                Duration.between(update.startedAt(), now));
+    }
+
+    /** Each kind of failure has its own comparison, so that a frequent, harmless kind cannot hide another kind. */
+    Optional<String> findFailure(double margin) {
+        return compare(RequestResult.ERROR, margin, "failed")
+                .map(text -> text
+                        + worstPath().map(path -> "; most errors at " + path).orElse(""))
+                .or(() -> compare(RequestResult.ABANDONED, margin, "lost the client in"))
+                .or(() -> compare(RequestResult.REJECTED, Math.max(margin, MIN_REJECTED_MARGIN), "rejected"))
+                .or(() -> compareOverdue(margin));
+    }
+
+    /** The last minute shows a sudden failure, and the long periods show a failure of a site with few requests. */
+    private Optional<String> compare(RequestResult result, double margin, String verb) {
+        return Stream.of(recent(result), overlapping(series(result, /* longTerm= */ true)))
+                .map(periods -> ErrorComparison.of(periods).withOpen(newOpen().waiting()))
+                .filter(comparison -> comparison.exceeds(margin))
+                .findFirst()
+                .map(comparison -> comparison.describe(verb));
+    }
+
+    /** Without requests to the old tasks at the same time, an outage cannot be distinguished from a bad revision. */
+    private static List<Period> overlapping(List<Period> periods) {
+        Set<Long> ages = periods.stream()
+                .filter(period -> period.oldRequests() > 0)
+                .map(Period::age)
+                .collect(Collectors.toSet());
+        return periods.stream().filter(period -> ages.contains(period.age())).toList();
+    }
+
+    /** Finds a revision that hangs while its clients wait. Long polling and outages also affect the old tasks. */
+    private Optional<String> compareOverdue(double margin) {
+        Period total = total(RequestResult.ERROR);
+        long overdue = newOpen().overdue();
+        long oldWaiting = oldOpen().waiting();
+        long oldRequests = total.oldRequests() + oldWaiting;
+        double oldSlow = (double) details().mapToLong(Details::oldSlow).sum() + oldWaiting;
+        return Optional.of(new ErrorComparison(
+                        total.newRequests() + overdue,
+                        overdue,
+                        oldRequests,
+                        Math.min(1, oldSlow / Math.max(1, oldRequests))))
+                .filter(comparison -> oldOpen().overdue() == 0 && oldWaiting < overdue && comparison.exceeds(margin))
+                .map(comparison -> comparison.describe("did not respond to"));
+    }
+
+    /** Whether the new tasks have had requests, none of which has succeeded, while the old tasks have had successes. */
+    boolean lacksSuccess() {
+        Period requests = total(RequestResult.ERROR);
+        Period failures = RequestResult.FAILURES.stream()
+                .map(this::total)
+                .reduce(Period::plus)
+                .orElseThrow();
+        return requests.newRequests() + newOpen().waiting() > 0
+                && failures.newErrors() == requests.newRequests()
+                && failures.oldErrors() < requests.oldRequests();
+    }
+
+    /** Returns the requests of the last minute, with the given result as the errors. */
+    Period total(RequestResult result) {
+        return recent(result).stream().reduce(new Period(0, 0, 0, 0, 0), Period::plus);
+    }
+
+    OpenRequests oldOpen() {
+        return details().map(Details::oldOpen).reduce(OpenRequests.NONE, OpenRequests::plus);
+    }
+
+    OpenRequests newOpen() {
+        return details().map(Details::newOpen).reduce(OpenRequests.NONE, OpenRequests::plus);
+    }
+
+    /** Returns the path at which the new tasks have the most errors. */
+    Optional<String> worstPath() {
+        Map<String, Long> paths = new TreeMap<>();
+        nodes.forEach(node -> node.failedPaths().forEach((path, errors) -> paths.merge(path, errors, Long::sum)));
+        return paths.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+    }
+
+    private List<Period> recent(RequestResult result) {
+        return result == RequestResult.ERROR
+                ? nodes.stream().flatMap(node -> node.periods().stream()).toList()
+                : series(result, /* longTerm= */ false);
+    }
+
+    private List<Period> series(RequestResult result, boolean longTerm) {
+        return details()
+                .flatMap(details -> details.series().stream())
+                .filter(series -> series.result() == result && series.longTerm() == longTerm)
+                .flatMap(series -> series.periods().stream())
+                .toList();
+    }
+
+    private Stream<Details> details() {
+        return nodes.stream().flatMap(node -> node.details().stream());
+    }
+}

@@ -1,0 +1,30 @@
+package org.skep.ingress.route;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.swarm.SecretValue;
+
+class PasswordListTest {
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "bob:$y$j9T$hunter2$hunter2|is not supported",
+                "bob:$argon2id$v=19$m=65536,t=3,p=4$hunter2$hunter2|is not supported",
+                "bob:\\$apr1\\$hunter2\\$XPC44ysAeedToQBx/kZmG0|is damaged",
+                "bob:!$apr1$hunter2$XPC44ysAeedToQBx/kZmG0|is damaged",
+                "bob:$2y$15$abcdefghijklmnopqrstuuD6ftFuNdGQp5Ta0Zv1bz0bS1MrCSbrm|costs more",
+                "bob:$apr1$hunter2$XPC44ysAeedToQBx/kZmG0,cat:$apr1$a$b|several users",
+                "bob:hunter2abcdeE|DES hash",
+                "ann:$apr1$hunter2$XPC44ysAeedToQBx/kZmG0|repeats a user"
+            })
+    void namesTheLineThatCannotBeUsed(String line, String cause) {
+        assertThatThrownBy(() -> PasswordList.parse(new SecretValue("ann:{SHA}lI0OH0WdoE/oe0HAdiHwtq5j1Ro=\n" + line)))
+                .hasMessageStartingWith("line 2 ")
+                .hasMessageContaining(cause)
+                .hasMessageNotContaining("hunter2");
+    }
+}
