@@ -1,5 +1,8 @@
 package org.skep.backups;
 
+import org.skep.control.plugin.PluginServices;
+import org.skep.api.swarm.ServiceExtension;
+import org.skep.control.server.service.ServiceExtensions;
 import com.google.protobuf.Message;
 import java.time.Duration;
 import java.time.Instant;
@@ -99,9 +102,11 @@ public final class SimulatedSwarm implements AutoCloseable {
     private static final Instant START = Instant.parse("2100-01-01T00:00:00Z");
 
     private final ManualLoops loops = new ManualLoops();
-    private final TestStore store = new TestStore(loops.clock());
-    private final LocalControlFixture fixture =
-            new LocalControlFixture(new SwarmMembership("manager", CLUSTER), store, new FakeConsensus("manager"));
+    public final TestStore store = new TestStore(loops.clock());
+    public final PluginServices<ServiceExtension> serviceExtensions = new PluginServices<>(Duration.ofMinutes(1));
+    private final ServiceExtensions extensions = new ServiceExtensions(serviceExtensions);
+    public final LocalControlFixture fixture =
+            new LocalControlFixture(new SwarmMembership("manager", CLUSTER), store, new FakeConsensus("manager"), extensions, loops.clock());
     private final ManagerDriverRegistry drivers = fixture.drivers();
     private final PlacementStrategyRegistry strategies = new PlacementStrategyRegistry();
     private final List<Runnable> leaderShutdown = new ArrayList<>();
@@ -112,7 +117,7 @@ public final class SimulatedSwarm implements AutoCloseable {
     public final VolumeOperations volumes = new VolumeOperations(manager, drivers);
     public final VolumeBackupOperations volumeBackups = new VolumeBackupOperations(manager, loops.clock());
     private final NetworkOperations networks = new NetworkOperations(manager, drivers);
-    public final StackOperations stacks = new StackOperations(manager, networks, volumes, strategies, drivers);
+    public final StackOperations stacks = new StackOperations(manager, networks, volumes, new ServiceWriter(strategies, drivers, loops.clock()), extensions);
     public final BackupOperations backups = new BackupOperations(manager, networks, volumes, strategies, drivers);
 
     private final SwarmContext context =
@@ -123,7 +128,7 @@ public final class SimulatedSwarm implements AutoCloseable {
                     strategies, new RoutingMeshValidator(drivers), new VolumeMountValidator(drivers), loops.clock()),
             (owner, user, service, change) -> {});
     public final PluginSwarm plugin =
-            new PluginSwarm(BUNDLE, context, new LocalLeaderAccess(manager, committer::commit, () -> {}));
+            plugin(BUNDLE);
 
     /** While set, the restores of volumes stay queued. */
     public boolean holdRestores;
@@ -200,9 +205,17 @@ public final class SimulatedSwarm implements AutoCloseable {
         start(new StartedServicesController(manager));
     }
 
+    public PluginSwarm plugin(String bundle) {
+        return new PluginSwarm(bundle, context, new LocalLeaderAccess(manager, committer::commit, () -> {}));
+    }
+
     private void start(Controller controller) {
-        ControllerRunner runner = new ControllerRunner(
-                BUNDLE,
+        start(BUNDLE, controller);
+    }
+
+    /** Runs a controller until the next change of the leader. */
+    public void start(String bundle, Controller controller) {
+        ControllerRunner runner = new ControllerRunner(bundle,
                 controller,
                 context,
                 committer::commit,

@@ -1,5 +1,8 @@
 package org.skep.control.server;
 
+import java.time.Clock;
+import org.skep.control.server.service.ServiceExtensions;
+import org.skep.control.server.service.ServiceWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +48,10 @@ public final class LocalControlFixture {
             new LocalControl(methods, changes, plugins, upgrades, new ImageOperations(access), taskAccess, access);
 
     public LocalControlFixture(SwarmMembership membership, Store store, Consensus consensus) {
+        this(membership, store, consensus, new ServiceExtensions(), Clock.systemUTC());
+    }
+
+    public LocalControlFixture(SwarmMembership membership, Store store, Consensus consensus, ServiceExtensions extensions, Clock clock) {
         access.bindMembership(membership);
         access.bindStore(store);
         access.bindConsensus(consensus);
@@ -54,9 +61,9 @@ public final class LocalControlFixture {
         PlacementStrategyRegistry strategies = new PlacementStrategyRegistry();
         NetworkOperations networks = new NetworkOperations(access, drivers);
         VolumeOperations volumes = new VolumeOperations(access, drivers);
-        StackOperations stacks = new StackOperations(access, networks, volumes, strategies, drivers);
+        StackOperations stacks = new StackOperations(access, networks, volumes, new ServiceWriter(strategies, drivers, clock), extensions);
         List.of(
-                        new ServiceOperations(access, strategies, drivers),
+                        new ServiceOperations(access, strategies, drivers, extensions, clock),
                         stacks,
                         new TaskOperations(access),
                         new NodeOperations(access),

@@ -63,7 +63,7 @@ public final class ServiceOperations implements ControlMethods {
         this(store, strategies, drivers, new ServiceExtensions(), clock);
     }
 
-    private ServiceOperations(
+    public ServiceOperations(
             ManagerStore store,
             PlacementStrategyRegistry strategies,
             ManagerDriverRegistry drivers,
@@ -71,8 +71,7 @@ public final class ServiceOperations implements ControlMethods {
             Clock clock) {
         this.store = store;
         this.extensions = extensions;
-        this.serviceWriter = new ServiceWriter(
-                strategies, new RoutingMeshValidator(drivers), new VolumeMountValidator(drivers), clock);
+        this.serviceWriter = new ServiceWriter(strategies, drivers, clock);
         this.clock = clock;
     }
 

@@ -1,5 +1,6 @@
 package org.skep.control.server.service;
 
+import org.skep.control.server.ManagerDriverRegistry;
 import com.google.protobuf.Timestamp;
 import java.time.Clock;
 import java.time.Instant;
@@ -34,6 +35,10 @@ import org.skep.store.View;
  */
 public record ServiceWriter(
         PlacementStrategyRegistry strategies, RoutingMeshValidator mesh, VolumeMountValidator volumes, Clock clock) {
+    public ServiceWriter(PlacementStrategyRegistry strategies, ManagerDriverRegistry drivers, Clock clock) {
+        this(strategies, new RoutingMeshValidator(drivers), new VolumeMountValidator(drivers), clock);
+    }
+
 
     /**
      * Validates a specification against the other objects of the swarm.

@@ -71,12 +71,15 @@ public final class StackOperations implements ControlMethods {
             @Reference PlacementStrategyRegistry strategies,
             @Reference ManagerDriverRegistry drivers,
             @Reference ServiceExtensions extensions) {
+        this(store, networks, volumes, new ServiceWriter(strategies, drivers, Clock.systemUTC()), extensions);
+    }
+
+    public StackOperations(ManagerStore store, NetworkOperations networks, VolumeOperations volumes, ServiceWriter serviceWriter, ServiceExtensions extensions) {
         this.store = store;
         this.extensions = extensions;
         this.networks = networks;
         this.volumes = volumes;
-        this.serviceWriter = new ServiceWriter(
-                strategies, new RoutingMeshValidator(drivers), new VolumeMountValidator(drivers), Clock.systemUTC());
+        this.serviceWriter = serviceWriter;
     }
 
     @Override

@@ -1,0 +1,40 @@
+package org.skep.backups.model;
+
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+/** A state of the stack, or the files of a deploy. */
+record Facts(Map<Key, String> values) {
+    static final Facts NONE = new Facts(Map.of());
+
+    String get(Key key) {
+        return values.getOrDefault(key, "");
+    }
+
+    boolean has(Key key) {
+        return values.containsKey(key);
+    }
+
+    Facts with(Key key, String value) {
+        Map<Key, String> changed = new TreeMap<>(values);
+        changed.compute(key, (same, old) -> value.isEmpty() ? null : value);
+        return new Facts(changed);
+    }
+
+    Facts with(Collection<Key> keys, Facts source) {
+        Facts changed = this;
+        for (Key key : keys) {
+            changed = changed.with(key, source.get(key));
+        }
+        return changed;
+    }
+
+    boolean agrees(Collection<Key> keys, Facts other) {
+        return with(keys, other).equals(this);
+    }
+
+    @Override
+    public String toString() {
+        return values.toString();
+    }
+}

@@ -1,0 +1,136 @@
+package org.skep.backups.model;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+/** The manual's rules for one stack. Uses no code of the product. */
+final class ReleaseModel {
+    enum Result {
+        IN_PROGRESS,
+        SUCCEEDED,
+        FAILED
+    }
+
+    Facts serving = Facts.NONE;
+
+    /** The revision of {@code web} that waits for its promotion, or whose update is paused. */
+    Optional<Facts> pending = Optional.empty();
+
+    boolean paused;
+    Result result = Result.SUCCEEDED;
+
+    /** The state that {@code service rollback} restores. */
+    Optional<Facts> previous = Optional.empty();
+
+    /** Set if the leader must now try an automatic rollback. */
+    boolean needsRollback;
+
+    /** The states before the first unsuccessful release, before the newest release, and after the newest release. */
+    private Facts original = Facts.NONE;
+
+    private Facts replaced = Facts.NONE;
+    private Facts released = Facts.NONE;
+    private boolean rollbackOnFailure;
+
+    /** Returns the state as the specifications declare it. */
+    Facts declared() {
+        return serving.with(Key.OF_WEB, pending.orElse(serving));
+    }
+
+    Facts afterDeploy(Facts files, boolean prune) {
+        return files.with(Key.OPTIONAL_SERVICES.stream().filter(key -> !prune && !files.has(key)).toList(), serving);
+    }
+
+    void deploy(Facts next, boolean automaticRollback) {
+        begin(next, automaticRollback);
+        serving = next.with(Key.OF_WEB, serving);
+        update(next);
+    }
+
+    private void begin(Facts next, boolean automaticRollback) {
+        original = result == Result.SUCCEEDED ? serving : undone();
+        replaced = serving;
+        released = next;
+        rollbackOnFailure = automaticRollback;
+        result = Result.IN_PROGRESS;
+    }
+
+    private Facts undone() {
+        boolean inEffect = serving.agrees(Key.OF_TASKS, released);
+        return serving.with(
+                Stream.of(Key.values())
+                        .filter(key -> serving.agrees(Set.of(key), released)
+                                || Key.OF_WEB.contains(key) && !inEffect && serving.agrees(Set.of(key), replaced))
+                        .toList(),
+                original);
+    }
+
+    /** An image that the release has changed returns, even if a manual update has changed the image again. */
+    Optional<Facts> rollbackTarget() {
+        Set<Key> image = Set.of(Key.IMAGE);
+        return Optional.of(undone().with(image, original.agrees(image, released) ? undone() : original))
+                .filter(target -> original.has(Key.IMAGE));
+    }
+
+    /** Rolls back or restores the stack. */
+    void returnTo(Facts target) {
+        if (!declared().agrees(Key.OF_WEB, target)) {
+            previous = Optional.of(result == Result.SUCCEEDED && pending.isEmpty() ? serving : target);
+        }
+        begin(target, false);
+        serving = target;
+        end(Result.SUCCEEDED);
+    }
+
+    void update(Facts next) {
+        boolean fails = !next.get(Key.IMAGE).startsWith("good");
+        if (!next.agrees(Key.OF_WEB, declared())) {
+            previous = Optional.of(serving).filter(state -> state.has(Key.IMAGE));
+        }
+        pending = Optional.of(next);
+        paused = false;
+        if (fails) {
+            failUpdate();
+        } else if (!next.has(Key.CANARY) || next.agrees(Key.OF_TASKS, serving)) {
+            promote();
+        }
+    }
+
+    /** Changes a route, a secret or a config. An update that changes something else does not delay the change. */
+    void change(Key key, String value) {
+        Facts next = declared().with(key, value);
+        if (!next.equals(declared()) && !next.agrees(Key.OF_TASKS, serving.with(key, value))) {
+            serving = serving.with(key, value);
+        }
+        update(next);
+    }
+
+    void promote() {
+        serving = declared();
+        end(Result.SUCCEEDED);
+    }
+
+    void failUpdate() {
+        Optional<Facts> failed = pending.filter(revision -> !revision.has(Key.ROLLS_BACK));
+        end(Result.FAILED);
+        pending = failed;
+        paused = failed.isPresent();
+        previous = previous.filter(state -> paused);
+    }
+
+    void rollBackService() {
+        Facts target = serving.with(Key.OF_WEB, previous.orElseThrow());
+        previous = Optional.of(serving);
+        serving = target;
+        end(Result.FAILED);
+    }
+
+    private void end(Result outcome) {
+        pending = Optional.empty();
+        paused = false;
+        if (result == Result.IN_PROGRESS) {
+            result = outcome;
+            needsRollback = outcome == Result.FAILED && rollbackOnFailure;
+        }
+    }
+}
