@@ -128,15 +128,15 @@ class StoredStateIT {
                             .out())
                     .contains("96f44bb9");
 
-            // Without --detach, the command would wait for the service of the failed release.
-            restore(node, "--detach --repository '" + backups + "'");
+            restore(node, "--repository '" + backups + "'");
 
             awaitOutput(node, "volume inspect -f '{{range .Status.Nodes}}{{.State}}{{end}}' data", "current");
             assertVolumeAndBackupSettings(node, backups);
             assertPluginResources(node);
             assertGitDeploy(node);
-            // A restore returns a service with a waiting canary to the revision of its old tasks.
+            // A restore returns services with unfinished updates to the revision of their old tasks.
             awaitRelease(node, "api.1", "1");
+            awaitRelease(node, "wiki_web.1", "1");
             rollBackFailedRelease(node);
         }
     }

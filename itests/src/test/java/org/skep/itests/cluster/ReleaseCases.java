@@ -45,6 +45,7 @@ abstract class ReleaseCases extends SharedSwarmCases {
         rollsBackAfterFailedPreStartStep();
         underLoad(this::promotesOnRequest);
         announcesBlueGreenRelease();
+        keepsPasswordsWhileACanaryWaitsAndAfterItsAbort();
         rollsBackAfterLossOfLeader();
     }
 
@@ -106,6 +107,47 @@ abstract class ReleaseCases extends SharedSwarmCases {
             assertThat(swarm.awaitRunning("shop_web", 3)).isSubsetOf(tasks);
             receiver.await("Release 7 of stack shop (by local) succeeded");
         }
+    }
+
+    private void keepsPasswordsWhileACanaryWaitsAndAfterItsAbort() {
+        Set<String> tasks = swarm.awaitRunning("shop_web", 3);
+        String protect = "service update -d shop_web --route-add " + FaultySite.NAME + "/%s:80,auth=secret:users";
+        assertThat(client.skep(protect.formatted("before")).expect(1).err()).contains("no such secret: users");
+        client.skepd()
+                .shell()
+                .run("secret create users -", "ann:password", Duration.ofMinutes(1))
+                .expectSuccess();
+        client.skep(protect.formatted("before")).expectSuccess();
+
+        deploy("", FaultySite.stack(5, 0, "canary: 1, canary-weight: 0")).expectSuccess();
+        assertThat(client.skep("secret rm users").expect(1).err()).contains("in use by route");
+        client.skep(protect.formatted("during")).expectSuccess();
+        awaitProtected();
+
+        client.skep("stack rollback shop").expectSuccess();
+        assertThat(swarm.awaitRunning("shop_web", 3)).isEqualTo(tasks);
+        awaitProtected();
+    }
+
+    private void awaitProtected() {
+        String url = "http://" + client.address() + "/{before,during}";
+        eventually(
+                "both paths require a password",
+                () -> hosts.runExternally(
+                                        new byte[0],
+                                        "curl",
+                                        "-sI",
+                                        "--noproxy",
+                                        "*",
+                                        "-m",
+                                        "10",
+                                        "-HHost: " + FaultySite.NAME,
+                                        url)
+                                .out()
+                                .lines()
+                                .filter(line -> line.startsWith("HTTP/1.1 401"))
+                                .count()
+                        == 2);
     }
 
     /** No client waits, and the canary gets no requests until the leader has failed. */

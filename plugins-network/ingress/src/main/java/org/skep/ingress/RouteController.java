@@ -16,6 +16,7 @@ import org.skep.api.swarm.Topic;
 import org.skep.ingress.acme.AcmeAccount;
 import org.skep.ingress.route.Maintenance;
 import org.skep.ingress.route.ProxySettings;
+import org.skep.ingress.route.Route;
 import org.skep.ingress.route.RouteTable;
 import org.skep.ingress.route.Site;
 
@@ -25,6 +26,9 @@ public final class RouteController implements Controller {
 
     /** Keeps a transaction within its size limit, even if every site has the largest size. */
     private static final int MAX_ROUTES_PER_TRANSACTION = 2_000;
+
+    /** Replaces a watch of all tasks, which would also run this controller while there is no update. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     @Override
     public String name() {
@@ -75,6 +79,10 @@ public final class RouteController implements Controller {
                         () -> tx.delete(ProxySettings.TYPE, ProxySettings.NAME));
             });
         }
-        return Optional.empty();
+        boolean awaitsTasks = view.services().stream()
+                .filter(RouteTable::isReplacingTasks)
+                .flatMap(service -> service.servingDefinitions().stream())
+                .anyMatch(service -> service.option(Route.OPTION).isPresent());
+        return awaitsTasks ? Optional.of(POLL_INTERVAL) : Optional.empty();
     }
 }

@@ -3,9 +3,11 @@ package org.skep.backups;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -16,7 +18,6 @@ import org.skep.backups.node.NodeDisk;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
-import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
@@ -46,6 +47,10 @@ public final class SimulatedAgents implements NodeRequestBroker {
 
     public final AtomicInteger downloads = new AtomicInteger();
     public volatile boolean failDownloads;
+
+    /** Tasks with these images fail. */
+    public final Set<String> failingImages = new HashSet<>();
+
     public long freeBytes = 1_000_000;
 
     final List<Snapshot> snapshots = new ArrayList<>();
@@ -89,7 +94,7 @@ public final class SimulatedAgents implements NodeRequestBroker {
         }
     }
 
-    private static TaskState nextState(Task task) {
+    private TaskState nextState(Task task) {
         if (task.getDesiredState() == TaskState.READY) {
             return TaskState.READY;
         }
@@ -97,11 +102,12 @@ public final class SimulatedAgents implements NodeRequestBroker {
             return TaskState.SHUTDOWN;
         }
         ContainerSpec container = task.getSpec().getContainer();
-        if (container.getCommandList().contains(FAILING_COMMAND)
+        if (failingImages.contains(container.getImage())
+                || container.getCommandList().contains(FAILING_COMMAND)
                 || container.getArgsList().contains(FAILING_COMMAND)) {
             return TaskState.FAILED;
         }
-        return PreStartSteps.isStep(task) ? TaskState.COMPLETE : TaskState.RUNNING;
+        return task.getDesiredState() == TaskState.COMPLETE ? TaskState.COMPLETE : TaskState.RUNNING;
     }
 
     private void mountVolumes(Task task, View view) {

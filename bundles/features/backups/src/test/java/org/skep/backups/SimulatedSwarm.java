@@ -1,8 +1,5 @@
 package org.skep.backups;
 
-import org.skep.control.plugin.PluginServices;
-import org.skep.api.swarm.ServiceExtension;
-import org.skep.control.server.service.ServiceExtensions;
 import com.google.protobuf.Message;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +14,7 @@ import org.skep.allocator.Allocator;
 import org.skep.api.node.Endpoint;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.swarm.Controller;
+import org.skep.api.swarm.ServiceExtension;
 import org.skep.backups.coverage.DataInventory;
 import org.skep.backups.coverage.LossReport;
 import org.skep.backups.repository.BackupContent;
@@ -27,6 +25,7 @@ import org.skep.backups.restore.StartedServicesController;
 import org.skep.backups.restore.UnfinishedUpdates;
 import org.skep.backups.state.SavedState;
 import org.skep.backups.state.SavedVolume;
+import org.skep.control.plugin.PluginServices;
 import org.skep.control.server.LocalControlFixture;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
@@ -34,6 +33,7 @@ import org.skep.control.server.cluster.BackupOperations;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.network.RoutingMeshValidator;
 import org.skep.control.server.service.PlacementStrategyRegistry;
+import org.skep.control.server.service.ServiceExtensions;
 import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.stack.ReleaseReconciler;
@@ -104,9 +104,9 @@ public final class SimulatedSwarm implements AutoCloseable {
     private final ManualLoops loops = new ManualLoops();
     public final TestStore store = new TestStore(loops.clock());
     public final PluginServices<ServiceExtension> serviceExtensions = new PluginServices<>(Duration.ofMinutes(1));
-    private final ServiceExtensions extensions = new ServiceExtensions(serviceExtensions);
-    public final LocalControlFixture fixture =
-            new LocalControlFixture(new SwarmMembership("manager", CLUSTER), store, new FakeConsensus("manager"), extensions, loops.clock());
+    public final ServiceExtensions extensions = new ServiceExtensions(serviceExtensions);
+    public final LocalControlFixture fixture = new LocalControlFixture(
+            new SwarmMembership("manager", CLUSTER), store, new FakeConsensus("manager"), extensions, loops.clock());
     private final ManagerDriverRegistry drivers = fixture.drivers();
     private final PlacementStrategyRegistry strategies = new PlacementStrategyRegistry();
     private final List<Runnable> leaderShutdown = new ArrayList<>();
@@ -117,8 +117,9 @@ public final class SimulatedSwarm implements AutoCloseable {
     public final VolumeOperations volumes = new VolumeOperations(manager, drivers);
     public final VolumeBackupOperations volumeBackups = new VolumeBackupOperations(manager, loops.clock());
     private final NetworkOperations networks = new NetworkOperations(manager, drivers);
-    public final StackOperations stacks = new StackOperations(manager, networks, volumes, new ServiceWriter(strategies, drivers, loops.clock()), extensions);
-    public final BackupOperations backups = new BackupOperations(manager, networks, volumes, strategies, drivers);
+    public final StackOperations stacks = new StackOperations(
+            manager, networks, volumes, new ServiceWriter(strategies, drivers, loops.clock()), extensions);
+    public final BackupOperations backups = new BackupOperations(manager, stacks);
 
     private final SwarmContext context =
             new SwarmContext(manager, new PluginWatches(loops), tasks -> Map.of(), loops.clock());
@@ -127,8 +128,7 @@ public final class SimulatedSwarm implements AutoCloseable {
             new ServiceWriter(
                     strategies, new RoutingMeshValidator(drivers), new VolumeMountValidator(drivers), loops.clock()),
             (owner, user, service, change) -> {});
-    public final PluginSwarm plugin =
-            plugin(BUNDLE);
+    public final PluginSwarm plugin = plugin(BUNDLE);
 
     /** While set, the restores of volumes stay queued. */
     public boolean holdRestores;
@@ -215,7 +215,8 @@ public final class SimulatedSwarm implements AutoCloseable {
 
     /** Runs a controller until the next change of the leader. */
     public void start(String bundle, Controller controller) {
-        ControllerRunner runner = new ControllerRunner(bundle,
+        ControllerRunner runner = new ControllerRunner(
+                bundle,
                 controller,
                 context,
                 committer::commit,
@@ -259,7 +260,7 @@ public final class SimulatedSwarm implements AutoCloseable {
                     .forEach(mount ->
                             stack.addVolumesBuilder().setAnnotations(SampleServices.inStack(mount.getSource())));
         }
-        stacks.deploy(new StackOperations.DeployRequest(STACK, stack.build(), false, USER, 0), false);
+        stacks.deploy(new StackOperations.DeployRequest(STACK, stack.build(), false, USER), false);
         settle();
     }
 

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.stack.StackDeployer;
+import org.skep.api.stack.StackSource;
 import org.skep.api.stack.StackUser;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.SecretValue;
@@ -29,7 +30,7 @@ public record Source(
         List<String> deployFlags,
         StackUser user) {
 
-    static final ResourceType<Source> TYPE = ResourceType.of("source", Source.class);
+    static final ResourceType<Source> TYPE = ResourceType.of(StackSource.RESOURCE_KIND, Source.class);
 
     /** A commit is in memory several times while it is archived, and the daemon exits if the heap is full. */
     private static final long MAX_DOWNLOAD_BYTES = Math.min(Runtime.getRuntime().maxMemory() / 16, 256 << 20);

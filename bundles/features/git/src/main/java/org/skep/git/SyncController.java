@@ -113,7 +113,7 @@ public final class SyncController implements Controller {
     }
 
     /** The Docker CLI removes a stack service by service, and {@code stack rm} also works without this plug-in. */
-    private static boolean isRemoved(GitStack stack) {
+    static boolean isRemoved(GitStack stack) {
         return stack.has(SyncState.REMOVE_REQUEST)
                 || stack.get(SyncState.RELEASE)
                                 .filter(release -> !release.services().isEmpty())

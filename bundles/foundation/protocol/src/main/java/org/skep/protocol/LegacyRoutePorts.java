@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
  * Reads the task ports of a service or task whose routes have no {@link LabelPorts}, such as those that Skep 0.2.0 has
  * stored. Nodes of that release use the same rule, so the rule must not follow changes to the syntax of routes.
  */
-final class LegacyRoutePorts {
+public final class LegacyRoutePorts {
 
-    static final String LABEL = "skep.route";
+    public static final String LABEL = "skep.route";
 
     private static final int MAX_PORT = 65_535;
 

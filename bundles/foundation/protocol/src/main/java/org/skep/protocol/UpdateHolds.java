@@ -25,11 +25,6 @@ public final class UpdateHolds {
         return isHeld(service) || PreStartSteps.isBlocking(service);
     }
 
-    /** Returns the specification that determines the service's published ports, routes, virtual IPs and DNS names. */
-    public static ServiceSpec effectiveSpec(Service service) {
-        return service.hasRetainedSpec() ? service.getRetainedSpec() : service.getSpec();
-    }
-
     /** Identifies the steps of the dependency's current specification. */
     public static AwaitedSteps stepsOf(Service dependency) {
         return AwaitedSteps.newBuilder()

@@ -72,7 +72,13 @@ public final class HeapCost {
             return OBJECT
                     + ofSpec(revision.getSpec())
                     + ofBytes(revision.getStack())
-                    + revision.getStack().getServicesList().stream()
+                    + ofBytes(revision.getRecord())
+                    + Stream.of(
+                                    revision.getStack(),
+                                    revision.getRecord().getBefore(),
+                                    revision.getRecord().getAfter(),
+                                    revision.getRecord().getReplaced())
+                            .flatMap(stack -> stack.getServicesList().stream())
                             .mapToLong(HeapCost::ofSpec)
                             .sum();
         } else if (object instanceof Node node) {

@@ -42,6 +42,7 @@ public final class Revisions {
                         .setSpec(service.getSpec())
                         .setBy(requester)
                         .setRollbackTo(rollbackTo));
+        tx.delete(Kind.REVISION, id(service.getId(), number - MAX_REVISIONS));
         return service.toBuilder().setRevision(number).build();
     }
 
@@ -57,26 +58,25 @@ public final class Revisions {
                 .map(Revision::getNumber)
                 .orElse(0L);
         add(tx, ofStack(stack), revision.setNumber(newest + 1));
-        trimToSizeLimit(tx, of(tx, ofStack(stack)));
+        trim(tx, of(tx, ofStack(stack)));
     }
 
-    /**
-     * Deletes the oldest revisions beyond the size limit. The current and previous revisions are kept regardless of
-     * size.
-     */
-    private static void trimToSizeLimit(Transaction tx, List<Revision> newestFirst) {
+    /** Deletes the oldest revisions beyond the limits, except the two newest and the target of a rollback. */
+    private static void trim(Transaction tx, List<Revision> newestFirst) {
+        Revision newest = newestFirst.get(0);
         long bytes = 0;
-        for (int i = 0; i < newestFirst.size(); i++) {
-            bytes += newestFirst.get(i).getSerializedSize();
-            if (bytes > MAX_STACK_BYTES && i > 1) {
-                tx.delete(Kind.REVISION, newestFirst.get(i).getId());
+        for (Revision revision : newestFirst) {
+            bytes += revision.getStack().getSerializedSize();
+            long age = newest.getNumber() - revision.getNumber();
+            if ((age >= MAX_REVISIONS || bytes > MAX_STACK_BYTES && age > 1)
+                    && revision.getNumber() != newest.getRecord().getRevision()) {
+                tx.delete(Kind.REVISION, revision.getId());
             }
         }
     }
 
     private static void add(Transaction tx, String ownerKey, Revision.Builder revision) {
         tx.create(revision.setId(id(ownerKey, revision.getNumber())).build());
-        tx.delete(Kind.REVISION, id(ownerKey, revision.getNumber() - MAX_REVISIONS));
     }
 
     /** Returns the owner key of a stack's revisions. For a service, the key is its ID. */

@@ -46,7 +46,7 @@ record TestDeployer(TestStore store, InstantSource clock, TestManager manager) {
         for (TestService member : members) {
             spec.addServices(member.label(Stacks.LABEL, name).spec());
         }
-        manager.stacks().deploy(new StackOperations.DeployRequest(name, spec.build(), true, USER, 0, commit), false);
+        manager.stacks().deploy(new StackOperations.DeployRequest(name, spec.build(), true, USER, commit), false);
     }
 
     void rollBackStack(String name) {

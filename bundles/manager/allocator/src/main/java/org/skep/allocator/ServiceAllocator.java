@@ -15,9 +15,9 @@ import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
-import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.placement.PublishedPorts.Port;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 
@@ -63,7 +63,7 @@ final class ServiceAllocator implements PendingAllocations.ObjectAllocator {
     }
 
     private static EndpointSpec endpointSpec(Service service) {
-        return UpdateHolds.effectiveSpec(service).getEndpoint();
+        return SpecsInUse.effective(service).getEndpoint();
     }
 
     private static boolean isFullyAllocated(Service service, View view) {
@@ -85,7 +85,7 @@ final class ServiceAllocator implements PendingAllocations.ObjectAllocator {
         if (endpointSpec(service).getMode() != ResolutionMode.VIP) {
             return List.of();
         }
-        return UpdateHolds.effectiveSpec(service).getTask().getNetworksList().stream()
+        return SpecsInUse.effective(service).getTask().getNetworksList().stream()
                 .flatMap(config -> TaskAllocator.findNetwork(view, config.getTarget()).stream())
                 .filter(Network::getSpansSwarm)
                 .map(Network::getId)

@@ -18,6 +18,7 @@ import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.placement.HostPortRanges;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.Timers;
@@ -144,8 +145,10 @@ final class TaskAllocator implements PendingAllocations.ObjectAllocator {
         Optional<Endpoint> serviceEndpoint = service.map(Service::getEndpoint)
                 .filter(endpoint -> endpoint.getSpec().equals(requested));
         // If the service's endpoint spec has changed since the task was created, the task is about to be replaced and
-        // gets no ingress ports, unless the update waits for pre-start steps.
-        boolean keepsRunning = service.filter(UpdateHolds::waitsForSteps).isPresent();
+        // gets no ingress ports, unless the update is waiting or paused.
+        boolean keepsRunning = service.filter(
+                        found -> UpdateHolds.waitsForSteps(found) || SpecsInUse.keepsOldTasks(found))
+                .isPresent();
         return serviceEndpoint.orElseGet(() -> Endpoint.newBuilder()
                 .setSpec(requested)
                 .addAllPorts(requested.getPortsList().stream()

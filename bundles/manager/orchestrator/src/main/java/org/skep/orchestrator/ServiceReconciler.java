@@ -106,7 +106,10 @@ final class ServiceReconciler implements Reconciler {
         boolean desiredStateChanged = before != null && before.getDesiredState() != after.getDesiredState();
         boolean stateChanged = before == null
                 || before.getStatus().getState() != after.getStatus().getState();
-        if (stateChanged && TaskStates.isRunning(after)) {
+        if (desiredStateChanged && after.getDesiredState() == TaskState.REMOVE) {
+            // The retry of a deploy empties slots without changing the service.
+            dirty.add(after.getServiceId());
+        } else if (stateChanged && TaskStates.isRunning(after)) {
             view.services()
                     .get(after.getServiceId())
                     .filter(ServiceReconciler::waitsForRunningTasks)

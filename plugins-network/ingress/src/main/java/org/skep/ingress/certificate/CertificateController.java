@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Component;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.Resource;
+import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
@@ -87,15 +88,9 @@ public final class CertificateController implements Controller {
     private static void loadFromSecret(Swarm swarm, SwarmView view, CertificateInfo info) throws InterruptedException {
         String name = info.site().tls().secret();
         try {
-            String text = view.secret(name)
-                    .orElseThrow(() -> new CertificateException("there is no such secret"))
-                    .reveal();
-            HostCertificate loaded =
-                    HostCertificate.of(info.host(), info.issuer(), Pem.certificates(text), Pem.privateKey(text));
-            if (loaded.notAfter().isBefore(swarm.now())) {
-                throw new CertificateException("the certificate expired at " + Texts.time(loaded.notAfter()));
-            }
-            store(swarm, info, loaded);
+            SecretValue content =
+                    view.secret(name).orElseThrow(() -> new CertificateException("there is no such secret"));
+            store(swarm, info, HostCertificate.fromSecret(info.host(), info.issuer(), content, swarm.now()));
         } catch (GeneralSecurityException e) {
             String error = Texts.line("cannot use secret " + name + ": " + e.getMessage());
             CertificateStatus rejected = info.status().postponed(error, Instant.EPOCH);

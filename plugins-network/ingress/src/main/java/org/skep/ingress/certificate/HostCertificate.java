@@ -77,4 +77,14 @@ public record HostCertificate(
     boolean fromAcme() {
         return !issuer.equals(INTERNAL) && !issuer.equals(SECRET);
     }
+
+    /** Reads a chain and its key from PEM text, and rejects an expired certificate. */
+    public static HostCertificate fromSecret(String host, String issuer, SecretValue content, Instant now)
+            throws GeneralSecurityException {
+        HostCertificate loaded = of(host, issuer, Pem.certificates(content.reveal()), Pem.privateKey(content.reveal()));
+        if (loaded.notAfter().isBefore(now)) {
+            throw new CertificateException("the certificate expired at " + Texts.time(loaded.notAfter()));
+        }
+        return loaded;
+    }
 }

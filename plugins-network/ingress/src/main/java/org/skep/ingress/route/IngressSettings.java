@@ -136,8 +136,19 @@ public final class IngressSettings implements Settings {
         } else if (setting.name().startsWith("dns-")) {
             DnsSettings.validate(setting, value);
         } else if (setting.equals(DASHBOARD)) {
-            RouteValidator.checkDashboard(RouteParser.parseDashboard(value), swarm.localView());
+            Route route = RouteParser.parseDashboard(value);
+            RouteValidator.checkDashboard(route, swarm.localView());
+            route.tls()
+                    .map(Tls::secret)
+                    .filter(secret -> !secret.isEmpty())
+                    .ifPresent(secret -> requireSecret(setting, secret));
+        } else if (setting.equals(ACME_CA_SECRET)) {
+            requireSecret(setting, value);
         }
+    }
+
+    private void requireSecret(Setting setting, String name) {
+        require(swarm.localView().secret(name).isPresent(), setting, name, "the name of a secret");
     }
 
     private void validatePort(Setting setting, String value) {

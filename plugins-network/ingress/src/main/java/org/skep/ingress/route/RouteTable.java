@@ -8,10 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
+import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.SwarmView;
+import org.skep.api.swarm.TaskInfo;
 import org.skep.ingress.text.Texts;
 
 /**
@@ -24,7 +27,8 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
     /** A route that is not served. */
     public record Ignored(String serviceName, String text, String reason) {}
 
-    private record Candidate(Site.Binding binding, boolean served, Instant createdAt) {}
+    /** @param secondary whether the route exists only during an update, and yields to the routes of other services */
+    private record Candidate(Site.Binding binding, boolean secondary, boolean served, Instant createdAt) {}
 
     public static RouteTable of(SwarmView view) {
         Map<String, Site.Binding> served = Site.stored(view).stream()
@@ -34,23 +38,25 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
         List<Candidate> candidates = new ArrayList<>();
         for (ServiceInfo service : view.services()) {
             int ignoredBefore = ignored.size();
-            for (String text : service.effectiveDefinition().values(Route.OPTION)) {
-                try {
-                    RouteValidator.checkMode(service.effectiveDefinition());
-                    Site.Binding binding = new Site.Binding(service.id(), service.name(), RouteParser.parse(text));
-                    Optional<Site.Binding> previous = Optional.ofNullable(served.get(key(binding)));
-                    Site.Binding next = previous.map(binding::replacing).orElse(binding);
-                    candidates.add(new Candidate(next, previous.isPresent(), service.createdAt()));
-                } catch (SkepException e) {
-                    ignored.add(new Ignored(service.name(), Texts.line(text), e.getMessage()));
-                }
-            }
+            ServingRoutes routes = servingRoutes(service, view, served.values(), ignored);
+            BiConsumer<Route, Boolean> add = (route, secondary) -> {
+                Site.Binding binding = new Site.Binding(service.id(), service.name(), route);
+                Optional<Site.Binding> previous = Optional.ofNullable(served.get(key(binding)));
+                candidates.add(new Candidate(
+                        binding.withOtherForms(routes.otherForm(route), previous),
+                        secondary,
+                        previous.isPresent(),
+                        service.createdAt()));
+            };
+            routes.primary().forEach(route -> add.accept(route, false));
+            routes.secondary().forEach(route -> add.accept(route, true));
             if (ignored.size() > ignoredBefore) {
                 keepProtectedRoutes(service, served.values(), candidates);
             }
         }
         // Add the served routes first, so that a conflicting label cannot take over a running site.
-        candidates.sort(Comparator.comparing((Candidate candidate) -> !candidate.served())
+        candidates.sort(Comparator.comparing(Candidate::secondary)
+                .thenComparing(candidate -> !candidate.served())
                 .thenComparing(Candidate::createdAt));
         SiteBuilder sites = new SiteBuilder();
         IngressSettings.dashboard(view).ifPresent(sites::addDashboard);
@@ -59,10 +65,58 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
             try {
                 sites.add(binding);
             } catch (SkepException e) {
-                ignored.add(new Ignored(binding.serviceName(), binding.route().address(), e.getMessage()));
+                if (!candidate.secondary()) {
+                    ignored.add(
+                            new Ignored(binding.serviceName(), binding.route().address(), e.getMessage()));
+                }
             }
         }
         return new RouteTable(sites.build(), List.copyOf(ignored));
+    }
+
+    /** Whether the service's routes change when its last old task stops. */
+    public static boolean isReplacingTasks(ServiceInfo service) {
+        return service.updateState() == ServiceInfo.UpdateState.UPDATING && isPromoted(service);
+    }
+
+    private static boolean isPromoted(ServiceInfo service) {
+        return service.effectiveDefinition().equals(service.definition());
+    }
+
+    private static ServingRoutes servingRoutes(
+            ServiceInfo service, SwarmView view, Collection<Site.Binding> served, List<Ignored> ignored) {
+        List<ServiceDefinition> definitions = service.servingDefinitions();
+        List<Route> next = parse(definitions.get(definitions.size() - 1), ignored);
+        List<Route> old = definitions.size() == 1 ? next : parse(definitions.get(0));
+        if (!isReplacingTasks(service)) {
+            return new ServingRoutes(old, next, isPromoted(service));
+        }
+        // The service does not store the revision that a rollback replaces, but that revision's routes are served.
+        List<Route> stored = served.stream()
+                .filter(binding -> binding.serviceId().equals(service.id()))
+                .map(Site.Binding::route)
+                .toList();
+        boolean hasOldTasks = view.tasks(service.id()).stream()
+                .anyMatch(task -> task.outdated() && task.state() == TaskInfo.State.RUNNING);
+        return new ServingRoutes(hasOldTasks ? (old.equals(next) ? stored : old) : next, next, true);
+    }
+
+    private static List<Route> parse(ServiceDefinition service, List<Ignored> ignored) {
+        List<Route> routes = new ArrayList<>();
+        for (String text : service.values(Route.OPTION)) {
+            try {
+                RouteValidator.checkMode(service);
+                routes.add(RouteParser.parse(text));
+            } catch (SkepException e) {
+                ignored.add(new Ignored(service.name(), Texts.line(text), e.getMessage()));
+            }
+        }
+        return routes;
+    }
+
+    /** Returns the valid routes of a service. */
+    public static List<Route> parse(ServiceDefinition service) {
+        return parse(service, new ArrayList<>());
     }
 
     /** An invalid route may be a mistyped protected route, whose requests would otherwise go to a shorter prefix. */
@@ -74,7 +128,7 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
                 .filter(binding -> binding.serviceId().equals(service.id())
                         && binding.route().options().protects())
                 .filter(binding -> !declared.contains(key(binding)))
-                .forEach(binding -> candidates.add(new Candidate(binding, true, service.createdAt())));
+                .forEach(binding -> candidates.add(new Candidate(binding, false, true, service.createdAt())));
     }
 
     /** Uses the name of the service, because the ID changes when a backup is restored. */

@@ -1,6 +1,7 @@
 package org.skep.ingress.route;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
@@ -30,9 +31,12 @@ public record Site(String host, Tls tls, List<Binding> bindings) {
             this(serviceId, serviceName, route, List.of());
         }
 
-        /** Returns this binding with the earlier forms of the binding that it replaces. */
-        Binding replacing(Binding previous) {
-            List<Route> earlier = Stream.concat(Stream.of(previous.route), previous.earlierRoutes.stream())
+        /** Returns this binding with its form in the other serving revision, and the forms of the replaced binding. */
+        Binding withOtherForms(Optional<Route> serving, Optional<Binding> replaced) {
+            Stream<Route> stored = replaced.stream()
+                    .flatMap(previous -> Stream.concat(Stream.of(previous.route), previous.earlierRoutes.stream()));
+            List<Route> earlier = Stream.concat(serving.stream(), stored)
+                    .distinct()
                     .filter(other -> other.port() != 0 && other.port() != route.port())
                     .limit(MAX_EARLIER_ROUTES)
                     .toList();

@@ -136,7 +136,10 @@ class RoutesTest {
         assertThat(Site.stored(swarm.view())).isEqualTo(before);
 
         swarm.deploy(routed("web", "a.test:90 c.test:90").image("example:2"));
+        assertThat(served()).containsExactly("a.test web", "b.test web", "c.test web");
 
+        swarm.runTasks("web");
+        swarm.advance(Duration.ofSeconds(1));
         assertThat(served()).containsExactly("a.test web", "c.test web");
     }
 

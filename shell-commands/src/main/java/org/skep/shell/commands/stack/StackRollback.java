@@ -15,8 +15,6 @@ import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.protocol.Releases;
-import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.progress.StackConvergence;
@@ -64,24 +62,10 @@ public final class StackRollback implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        OptionalLong target = target();
+        OptionalLong target = revision == null ? OptionalLong.empty() : OptionalLong.of(revision);
         List<StackChange> changes = control.stacks().rollback(stack, target, Requesters.of(session));
         return StackChanges.printAndWait(
                 stack, changes, waitOptions, session, quiet -> new StackConvergence(control, clock, session)
                         .await(stack, StackConvergence.goals(changes), quiet));
-    }
-
-    /**
-     * Returns the revision to roll back to. Without {@code --to}, looks up the number of the previous revision, so that
-     * a concurrent deploy does not change the target.
-     */
-    private OptionalLong target() {
-        return revision != null
-                ? OptionalLong.of(revision)
-                : control.stacks().history(stack).stream()
-                        .skip(1)
-                        .filter(earlier -> Releases.isRollbackTarget(earlier.getRelease()))
-                        .mapToLong(StackRevision::getNumber)
-                        .findFirst();
     }
 }

@@ -7,11 +7,13 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.api.stack.StackSource;
 import org.skep.backups.coverage.DataInventory;
 import org.skep.backups.repository.BackupContent;
 import org.skep.backups.state.Restore;
 import org.skep.backups.state.SavedVolume;
 import org.skep.control.Stacks;
+import org.skep.control.server.service.RollbackTarget;
 import org.skep.control.server.stack.StackMembers;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.pki.Blacklist;
@@ -25,6 +27,9 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.advice.RecoveryAdvice;
+import org.skep.protocol.revision.ReleaseRecord;
+import org.skep.protocol.revision.Revision;
+import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.volume.PendingRestore;
 import org.skep.protocol.volume.RelocatePolicy;
@@ -121,23 +126,25 @@ public record RestoredState(BackupContent backup) {
         if (object.hasService()) {
             Service.Builder service = changed.getServiceBuilder();
             service.setSpec(change.apply(service.getSpec()));
-            if (service.hasPreviousSpec()) {
-                service.setPreviousSpec(change.apply(service.getPreviousSpec()));
-            }
-            if (service.hasRetainedSpec()) {
-                service.setRetainedSpec(change.apply(service.getRetainedSpec()));
-            }
+            RollbackTarget.change(service, change);
         } else if (object.getRevision().hasStack()) {
-            List<ServiceSpec> services = object.getRevision().getStack().getServicesList();
-            changed.getRevisionBuilder()
-                    .getStackBuilder()
-                    .clearServices()
-                    .addAllServices(services.stream().map(change).toList());
+            Revision.Builder revision = changed.getRevisionBuilder();
+            changeServices(revision.getStackBuilder(), change);
+            if (revision.hasRecord()) {
+                ReleaseRecord.Builder record = revision.getRecordBuilder();
+                Stream.of(record.getBeforeBuilder(), record.getAfterBuilder(), record.getReplacedBuilder())
+                        .forEach(stack -> changeServices(stack, change));
+            }
         } else {
             changed.getRevisionBuilder()
                     .setSpec(change.apply(object.getRevision().getSpec()));
         }
         return changed.build();
+    }
+
+    private static void changeServices(StackSpec.Builder stack, UnaryOperator<ServiceSpec> change) {
+        List<ServiceSpec> changed = stack.getServicesList().stream().map(change).toList();
+        stack.clearServices().addAllServices(changed);
     }
 
     /** A constraint stops the tasks whose external storage has no volume that could wait. */
@@ -183,7 +190,9 @@ public record RestoredState(BackupContent backup) {
     public Backup forStack(String stack, String target, View current) {
         StackMembers members = new StackMembers(stack, backup.objects());
         return backup.withObjects(Inventory.of(backup.objects())
-                .filter(object -> !object.hasPluginResource())
+                .filter(object -> !object.hasPluginResource()
+                        || object.getPluginResource().getKind().equals(StackSource.RESOURCE_KIND)
+                                && object.getPluginResource().getName().equals(stack))
                 .map(object -> {
                     if (!object.hasVolume()) {
                         return object;

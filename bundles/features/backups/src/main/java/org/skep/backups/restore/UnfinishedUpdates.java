@@ -7,10 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.backups.repository.BackupContent;
+import org.skep.control.server.service.RollbackTarget;
 import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.control.server.stack.StackMembers;
 import org.skep.control.server.validation.ServiceValidator;
-import org.skep.protocol.CheckedUpdates;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Names;
 import org.skep.protocol.PreStartSteps;
@@ -29,8 +30,8 @@ import org.skep.store.View;
 import org.skep.store.backup.Inventory;
 
 /**
- * The updates in a backup that were paused, or that waited for a promotion or for pre-start steps. The old tasks served
- * the requests then. A restore has no old tasks, so all replicas would start with the failed or untested revision.
+ * The updates in a backup that had not finished. The old tasks served the requests then. A restore has no old tasks, so
+ * all replicas would start with the failed or untested revision.
  */
 public final class UnfinishedUpdates {
 
@@ -102,16 +103,18 @@ public final class UnfinishedUpdates {
     }
 
     private Optional<ServiceSpec> specOfOldTasks(Service service) {
-        if (CheckedUpdates.isUnpromoted(service)) {
-            return Optional.of(service.getPreviousSpec());
-        }
-        if (service.hasRetainedSpec()) {
-            return Optional.of(service.getRetainedSpec());
-        }
-        if (service.getUpdateStatus().getState() != UpdateState.PAUSED) {
+        ServiceSpec serving = RollbackTarget.serving(saved, service).getSpec();
+        if (serving.equals(service.getSpec())) {
             return Optional.empty();
         }
-        // After several failed updates, the previous specification has failed too.
+        return backup.state().cluster().getFeatureLevel() < FeatureLevel.SAFETY_RULES
+                        && service.getUpdateStatus().getState() == UpdateState.PAUSED
+                ? specOfOldestTask(service).or(() -> Optional.of(serving))
+                : Optional.of(serving);
+    }
+
+    /** Below feature level 4, the previous specification has failed too after several failed updates. */
+    private Optional<ServiceSpec> specOfOldestTask(Service service) {
         return saved.tasks().ofService(service.getId()).stream()
                 .filter(task -> task.getDesiredState() == TaskState.RUNNING
                         && task.getStatus().getState() == TaskState.RUNNING)
@@ -120,8 +123,7 @@ public final class UnfinishedUpdates {
                         .map(Revision::getSpec)
                         .filter(spec -> !Outdated.test(
                                 oldest, service.toBuilder().setSpec(spec).build(), saved.nodes()::get))
-                        .findFirst())
-                .filter(spec -> ServiceSpecUpdater.tasksDiffer(spec, service.getSpec()));
+                        .findFirst());
     }
 
     private static Service rollBack(Service service, ServiceSpec spec) {

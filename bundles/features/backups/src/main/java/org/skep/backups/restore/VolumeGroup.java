@@ -11,9 +11,9 @@ import org.skep.backups.coverage.DataInventory;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.TaskSpec;
-import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.placement.Platforms;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Volumes that must be restored on one node, because they were on one host and a service mounts them together. */
@@ -57,8 +57,7 @@ public record VolumeGroup(List<PendingVolume> volumes, Set<Service> services) {
     }
 
     Stream<TaskSpec> tasks() {
-        return services.stream()
-                .map(service -> UpdateHolds.effectiveSpec(service).getTask());
+        return services.stream().map(service -> SpecsInUse.effective(service).getTask());
     }
 
     private List<String> constraints() {

@@ -3,6 +3,7 @@ package org.skep.backups.model;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+
 /** A state of the stack, or the files of a deploy. */
 record Facts(Map<Key, String> values) {
     static final Facts NONE = new Facts(Map.of());

@@ -2,6 +2,7 @@ package org.skep.backups.model;
 
 import java.util.EnumSet;
 import java.util.Set;
+
 /** The facts that the model tracks. An empty value stands for an object or a setting that does not exist. */
 enum Key {
     /** The image of {@code web}. Its name starts with {@code good}, {@code crash} or {@code badstep}. */

@@ -3,6 +3,7 @@ package org.skep.backups.model;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+
 /** The manual's rules for one stack. Uses no code of the product. */
 final class ReleaseModel {
     enum Result {
@@ -38,7 +39,11 @@ final class ReleaseModel {
     }
 
     Facts afterDeploy(Facts files, boolean prune) {
-        return files.with(Key.OPTIONAL_SERVICES.stream().filter(key -> !prune && !files.has(key)).toList(), serving);
+        return files.with(
+                Key.OPTIONAL_SERVICES.stream()
+                        .filter(key -> !prune && !files.has(key))
+                        .toList(),
+                serving);
     }
 
     void deploy(Facts next, boolean automaticRollback) {
@@ -72,10 +77,22 @@ final class ReleaseModel {
                 .filter(target -> original.has(Key.IMAGE));
     }
 
-    /** Rolls back or restores the stack. */
+    /** If the release did not change {@code web}, a manual update of that service continues. */
+    void rollBack(Facts target) {
+        if (!original.agrees(Key.OF_WEB, released)
+                || !replaced.agrees(Key.OF_TASKS, released) && result != Result.SUCCEEDED
+                || pending.isEmpty()) {
+            returnTo(target);
+        } else {
+            begin(target, false);
+            serving = target;
+            result = Result.SUCCEEDED;
+        }
+    }
+
     void returnTo(Facts target) {
         if (!declared().agrees(Key.OF_WEB, target)) {
-            previous = Optional.of(result == Result.SUCCEEDED && pending.isEmpty() ? serving : target);
+            previous = Optional.of(result == Result.SUCCEEDED ? serving : target);
         }
         begin(target, false);
         serving = target;

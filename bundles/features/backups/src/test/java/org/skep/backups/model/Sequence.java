@@ -1,36 +1,38 @@
 package org.skep.backups.model;
 
-import java.util.ArrayList;
-import org.skep.backups.repository.BackupContent;
-import org.skep.shell.commands.testing.CommandRunner;
-import org.skep.control.server.content.ContentMethods;
-import org.skep.protocol.control.CreateServiceRequest;
-import org.skep.control.status.DeploymentStatus;
-import org.skep.control.status.DeploymentTracker;
-import java.time.Duration;
-import org.skep.shell.commands.testing.FakeSession;
-import org.skep.git.GitStackSource;
-import org.skep.control.status.Goal;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
-import org.skep.control.LeaderStub;
+import java.util.ArrayList;
 import java.util.List;
-import org.skep.api.command.ListOptions;
 import java.util.Map;
 import java.util.Optional;
-import org.skep.protocol.revision.Revision;
-import org.skep.control.status.ServiceState;
 import java.util.Set;
-import org.skep.api.SkepException;
 import java.util.SplittableRandom;
-import org.skep.protocol.stack.StackChange;
-import org.skep.shell.commands.progress.StackConvergence;
-import org.skep.releases.StackPromote;
+import org.skep.api.SkepException;
+import org.skep.api.command.ListOptions;
 import org.skep.api.stack.StackSource;
+import org.skep.backups.repository.BackupContent;
+import org.skep.control.LeaderStub;
+import org.skep.control.server.content.ContentMethods;
+import org.skep.control.status.DeploymentStatus;
+import org.skep.control.status.DeploymentTracker;
+import org.skep.control.status.Goal;
+import org.skep.control.status.ServiceState;
+import org.skep.git.GitStackSource;
 import org.skep.git.SyncController;
 import org.skep.protocol.access.UserRole;
+import org.skep.protocol.control.CreateServiceRequest;
+import org.skep.protocol.revision.Revision;
+import org.skep.protocol.stack.StackChange;
+import org.skep.releases.StackPromote;
+import org.skep.shell.commands.progress.StackConvergence;
+import org.skep.shell.commands.testing.CommandRunner;
+import org.skep.shell.commands.testing.FakeSession;
 import org.skep.store.View;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** Applies steps to the swarm and to the model. A step is only a seed, so any step can be left out of a sequence. */
 final class Sequence implements AutoCloseable {
     private static final List<String> MANUAL_SECRETS = List.of("shop_users", "shop_team", "shop_token");
@@ -65,7 +67,18 @@ final class Sequence implements AutoCloseable {
 
     void run(List<Long> steps) throws InterruptedException {
         createSecrets();
-        deploy(withContents(Facts.NONE.with(Key.IMAGE, "good-token0").with(Key.AUTH, "shop_users").with(Key.API, "api0").with(Key.AGENT, "agent"), "config0", "secret0"), false, false, "");
+        deploy(
+                withContents(
+                        Facts.NONE
+                                .with(Key.IMAGE, "good-token0")
+                                .with(Key.AUTH, "shop_users")
+                                .with(Key.API, "api0")
+                                .with(Key.AGENT, "agent"),
+                        "config0",
+                        "secret0"),
+                false,
+                false,
+                "");
         settle();
         for (long seed : steps) {
             random = new SplittableRandom(seed);
@@ -80,7 +93,9 @@ final class Sequence implements AutoCloseable {
         shop.swarm.advance(Duration.ofSeconds(30));
         if (model.needsRollback) {
             model.needsRollback = false;
-            model.rollbackTarget().filter(target -> !isForbidden(releaseUser, target)).ifPresent(model::returnTo);
+            model.rollbackTarget()
+                    .filter(target -> !isForbidden(releaseUser, target))
+                    .ifPresent(model::rollBack);
             accepted.add("automatic rollback");
         }
         invariants.check();
@@ -93,8 +108,15 @@ final class Sequence implements AutoCloseable {
             case 8, 9 -> promote();
             case 10, 11 -> {
                 Optional<Facts> target = model.rollbackTarget();
-                if (command("stack rollback", "", target.isEmpty() || isForbidden(user, target.get()), () -> shop.rollBackStack(user))) {
-                    model.returnTo(target.orElseThrow());
+                List<Revision> history = shop.history();
+                if (command(
+                                "stack rollback",
+                                "",
+                                target.isEmpty() || isForbidden(user, target.get()),
+                                () -> shop.rollBackStack(user))
+                        && (!target.orElseThrow().equals(model.serving)
+                                || !shop.history().equals(history))) {
+                    model.rollBack(target.orElseThrow());
                 }
             }
             case 12, 13 -> {
@@ -104,7 +126,11 @@ final class Sequence implements AutoCloseable {
             }
             case 14 -> {
                 String image = image();
-                if (command("service update", image, false, () -> shop.updateWeb(user, web -> ShopFiles.setImage(web, image)))) {
+                if (command(
+                        "service update",
+                        image,
+                        false,
+                        () -> shop.updateWeb(user, web -> ShopFiles.setImage(web, image)))) {
                     model.update(model.declared().with(Key.IMAGE, image));
                 }
             }
@@ -130,22 +156,28 @@ final class Sequence implements AutoCloseable {
         return switch (random.nextInt(8)) {
             case 0 -> deployed.get(deployed.size() - 1);
             case 1 -> pick(deployed);
-            case 2 -> withContents(model.declared(), model.serving.get(Key.CONFIG), model.serving.get(Key.SECRET)).with(Key.EXTRA, "");
-            default -> withContents(
-                    Facts.NONE
-                        .with(Key.IMAGE, random.nextInt(5) == 0 ? model.serving.get(Key.IMAGE) : image())
-                        .with(Key.AUTH, pick(List.of("", "shop_users")))
-                        .with(Key.CANARY, pick(List.of("", "1", "1")))
-                        .with(Key.ROLLS_BACK, pick(List.of("", "", "yes")))
-                        .with(Key.API, pick(List.of("", "api0", "api" + number)))
-                        .with(Key.AGENT, pick(List.of("", "", "agent"))),
-                    random.nextInt(3) == 0 ? "config" + number : model.serving.get(Key.CONFIG),
-                    random.nextInt(4) == 0 ? "secret" + number : model.serving.get(Key.SECRET));
+            case 2 ->
+                withContents(model.declared(), model.serving.get(Key.CONFIG), model.serving.get(Key.SECRET))
+                        .with(Key.EXTRA, "");
+            default ->
+                withContents(
+                        Facts.NONE
+                                .with(Key.IMAGE, random.nextInt(5) == 0 ? model.serving.get(Key.IMAGE) : image())
+                                .with(Key.AUTH, pick(List.of("", "shop_users")))
+                                .with(Key.CANARY, pick(List.of("", "1", "1")))
+                                .with(Key.ROLLS_BACK, pick(List.of("", "", "yes")))
+                                .with(Key.API, pick(List.of("", "api0", "api" + number)))
+                                .with(Key.AGENT, pick(List.of("", "", "agent"))),
+                        random.nextInt(3) == 0 ? "config" + number : model.serving.get(Key.CONFIG),
+                        random.nextInt(4) == 0 ? "secret" + number : model.serving.get(Key.SECRET));
         };
     }
 
     private static Facts withContents(Facts files, String config, String secret) {
-        return files.with(Key.CONFIG, config).with(Key.TASK_CONFIG, config).with(Key.SECRET, secret).with(Key.TASK_SECRET, secret);
+        return files.with(Key.CONFIG, config)
+                .with(Key.TASK_CONFIG, config)
+                .with(Key.SECRET, secret)
+                .with(Key.TASK_SECRET, secret);
     }
 
     private boolean isForbidden(String name, Facts next) {
@@ -158,11 +190,18 @@ final class Sequence implements AutoCloseable {
         List<StackChange> changes = new ArrayList<>();
         List<Revision> history = shop.history();
         deployResult = Optional.empty();
-        if (command(commit.isEmpty() ? "stack deploy" : "git push", files + (prune ? " --prune" : "") + (rollback ? " --rollback-on-failure" : ""), isForbidden(user, next),
-                () -> changes.addAll(shop.deploy(user, ShopFiles.stack(files).setRollbackOnFailure(rollback), prune, commit)))) {
+        if (command(
+                commit.isEmpty() ? "stack deploy" : "git push",
+                files + (prune ? " --prune" : "") + (rollback ? " --rollback-on-failure" : ""),
+                isForbidden(user, next),
+                () -> changes.addAll(
+                        shop.deploy(user, ShopFiles.stack(files).setRollbackOnFailure(rollback), prune, commit)))) {
             deployed.add(files);
             // A deploy that changes nothing may begin a release, and must do so after a failure.
-            if (!next.equals(model.declared()) || model.paused || model.result == ReleaseModel.Result.FAILED || !shop.history().equals(history)) {
+            if (!next.equals(model.declared())
+                    || model.paused
+                    || model.result == ReleaseModel.Result.FAILED
+                    || !shop.history().equals(history)) {
                 model.deploy(next, rollback);
                 releaseUser = user;
             }
@@ -184,9 +223,17 @@ final class Sequence implements AutoCloseable {
         for (int second = 0; second < 60 && succeeded.isEmpty(); second++) {
             View view = shop.swarm.view();
             Instant now = shop.swarm.now();
-            goals.forEach((id, goal) -> tracker.observe(goal, ServiceState.of(view.services().get(id).orElseThrow(), view.tasks().allOfService(id), view.nodes()::get, now), now));
+            goals.forEach((id, goal) -> tracker.observe(
+                    goal,
+                    ServiceState.of(
+                            view.services().get(id).orElseThrow(),
+                            view.tasks().allOfService(id),
+                            view.nodes()::get,
+                            now),
+                    now));
             DeploymentStatus status = tracker.status(now);
-            succeeded = Optional.of(status.succeeded()).filter(yes -> yes || status.result() == DeploymentStatus.Result.FAILED);
+            succeeded = Optional.of(status.succeeded())
+                    .filter(yes -> yes || status.result() == DeploymentStatus.Result.FAILED);
             shop.swarm.advance(Duration.ofSeconds(1));
         }
         assertThat(succeeded).as("the success of the command").contains(model.result != ReleaseModel.Result.FAILED);
@@ -197,23 +244,35 @@ final class Sequence implements AutoCloseable {
         repository.user = user;
         pushed = Optional.of(files());
         if (List.of("", "suspended").contains(listed("Sync")) || random.nextBoolean()) {
-            source.deploy(new StackSource.Request(ShopFiles.STACK, Map.of("--git", "https://git.test/shop", "--git-interval", "20s"), List.of(), true, true), new FakeSession());
+            source.deploy(
+                    new StackSource.Request(
+                            ShopFiles.STACK,
+                            Map.of("--git", "https://git.test/shop", "--git-interval", "20s"),
+                            List.of(),
+                            true,
+                            true),
+                    new FakeSession());
         }
         shop.swarm.advance(Duration.ofSeconds(20));
         assertThat(pushed).as("the commit that is not deployed").isEmpty();
         settle();
-        String expected = deployResult.map(result -> switch (result) {
-            case SUCCEEDED -> "synced";
-            case IN_PROGRESS -> "deploying";
-            case FAILED -> model.result == result ? "failed" : "rolled back";
-        }).orElse("failed");
+        String expected = deployResult
+                .map(result -> switch (result) {
+                    case SUCCEEDED -> "synced";
+                    case IN_PROGRESS -> "deploying";
+                    case FAILED -> model.result == result ? "failed" : "rolled back";
+                })
+                .orElse("failed");
         assertThat(listed("Sync")).as("the status in stack ls").isEqualTo(expected);
-        assertThat(listed("Commit").equals(repository.commit)).as("whether stack ls shows the commit").isEqualTo(expected.equals("synced"));
+        assertThat(listed("Commit").equals(repository.commit))
+                .as("whether stack ls shows the commit")
+                .isEqualTo(expected.equals("synced"));
     }
 
     private void deployCommit(String storedUser) {
         user = storedUser;
-        boolean refused = deploy(pushed.orElseThrow(), random.nextBoolean(), random.nextBoolean(), repository.commit).isEmpty();
+        boolean refused = deploy(pushed.orElseThrow(), random.nextBoolean(), random.nextBoolean(), repository.commit)
+                .isEmpty();
         pushed = Optional.empty();
         if (refused) {
             throw SkepException.state("DEPLOY_FAILED", "the leader refused the deploy", "");
@@ -224,26 +283,39 @@ final class Sequence implements AutoCloseable {
         return source.list(new ListOptions()).columns().stream()
                 .filter(column -> column.field().equals(field))
                 .map(column -> String.valueOf(column.value().apply(ShopFiles.STACK)))
-                .findFirst().orElseThrow();
+                .findFirst()
+                .orElseThrow();
     }
 
     private void promote() {
         user = Shop.ADMIN;
-        if (command("stack promote", "", model.pending.isEmpty() || model.paused,
+        if (command(
+                "stack promote",
+                "",
+                model.pending.isEmpty() || model.paused,
                 () -> CommandRunner.run(new StackPromote(shop.git), new FakeSession(), "-d", ShopFiles.STACK))) {
             model.promote();
         }
     }
 
     private void addPassword(Key route) {
-        if (command("add password", route, false, () -> shop.updateWeb(user, web -> ShopFiles.setRoutes(web, model.declared().with(route, "shop_team"))))) {
+        if (command(
+                "add password",
+                route,
+                false,
+                () -> shop.updateWeb(
+                        user, web -> ShopFiles.setRoutes(web, model.declared().with(route, "shop_team"))))) {
             model.change(route, "shop_team");
         }
     }
 
     private void updateContent(ContentMethods<?, ?, ?> methods, Key content, Key inTasks) {
         String value = "manual" + number;
-        if (command("update content", content + " " + value, false, () -> shop.updateContent(user, methods, ShopFiles.name(content), value))) {
+        if (command(
+                "update content",
+                content + " " + value,
+                false,
+                () -> shop.updateContent(user, methods, ShopFiles.name(content), value))) {
             model.serving = model.serving.with(content, value);
             model.change(inTasks, value);
         }
@@ -254,37 +326,50 @@ final class Sequence implements AutoCloseable {
         String secret = pick(MANUAL_SECRETS);
         switch (random.nextInt(3)) {
             case 0 -> {
-                attempt("secret rm", secret, () -> shop.as(user).call(leader -> leader.removeSecret(LeaderStub.reference(secret))));
+                attempt("secret rm", secret, () -> shop.as(user)
+                        .call(leader -> leader.removeSecret(LeaderStub.reference(secret))));
                 settle();
                 createSecrets();
             }
             case 1 -> {
-                if (attempt("damage passwords", "", () -> shop.updateContent(user, ContentMethods.SECRETS, "shop_users", "no colon"))) {
+                if (attempt(
+                        "damage passwords",
+                        "",
+                        () -> shop.updateContent(user, ContentMethods.SECRETS, "shop_users", "no colon"))) {
                     settle();
                     shop.updateContent(user, ContentMethods.SECRETS, "shop_users", "ann:password");
                 }
             }
             default -> {
                 user = Shop.LIMITED;
-                attempt("replace script", "", () -> shop.updateContent(user, ContentMethods.CONFIGS, "shop_job", "script of ci"));
+                attempt(
+                        "replace script",
+                        "",
+                        () -> shop.updateContent(user, ContentMethods.CONFIGS, "shop_job", "script of ci"));
             }
         }
     }
 
     private void createSecrets() {
-        MANUAL_SECRETS.stream().filter(name -> shop.swarm.view().secrets().named(name).isEmpty())
-                .forEach(name -> shop.as(Shop.ADMIN).call(leader -> leader.createSecret(ShopFiles.secret(name, "ann:password"))));
+        MANUAL_SECRETS.stream()
+                .filter(name -> shop.swarm.view().secrets().named(name).isEmpty())
+                .forEach(name -> shop.as(Shop.ADMIN)
+                        .call(leader -> leader.createSecret(ShopFiles.secret(name, "ann:password"))));
     }
 
     private void addOrRemoveService() {
         Key key = pick(List.of(Key.AGENT, Key.EXTRA));
         String name = ShopFiles.name(key);
         if (model.serving.has(key)) {
-            if (command("service rm", name, false, () -> shop.as(user).call(leader -> leader.removeService(LeaderStub.reference(name))))) {
+            if (command("service rm", name, false, () -> shop.as(user)
+                    .call(leader -> leader.removeService(LeaderStub.reference(name))))) {
                 model.serving = model.serving.with(key, "");
             }
-        } else if (key == Key.EXTRA && command("service create", name, false,
-                () -> shop.as(user).call(leader -> leader.createService(CreateServiceRequest.newBuilder().setSpec(ShopFiles.service(name, "extra")).build())))) {
+        } else if (key == Key.EXTRA
+                && command("service create", name, false, () -> shop.as(user)
+                        .call(leader -> leader.createService(CreateServiceRequest.newBuilder()
+                                .setSpec(ShopFiles.service(name, "extra"))
+                                .build())))) {
             model.serving = model.serving.with(key, "extra");
         }
     }
@@ -293,7 +378,11 @@ final class Sequence implements AutoCloseable {
         if (!backups.isEmpty()) {
             int index = random.nextInt(backups.size());
             Saved backup = backups.get(index);
-            if (command("stack restore", index, user.equals(Shop.LIMITED), () -> shop.restoreStack(user, backup.content()))) {
+            if (command(
+                    "stack restore",
+                    index,
+                    user.equals(Shop.LIMITED),
+                    () -> shop.restoreStack(user, backup.content()))) {
                 model.returnTo(backup.serving());
             }
         }
@@ -327,7 +416,9 @@ final class Sequence implements AutoCloseable {
 
     private boolean command(String name, Object arguments, boolean refused, Runnable call) {
         boolean succeeded = attempt(name, arguments, call);
-        assertThat(succeeded).as("whether the leader accepts %s", name).isEqualTo(!refused && !isForbidden(user, model.serving));
+        assertThat(succeeded)
+                .as("whether the leader accepts %s", name)
+                .isEqualTo(!refused && !isForbidden(user, model.serving));
         return succeeded;
     }
 
@@ -340,7 +431,9 @@ final class Sequence implements AutoCloseable {
             return true;
         } catch (SkepException e) {
             log.add("    refused: " + e.getMessage());
-            assertThat(shop.swarm.view().index()).as("the state after a refusal").isEqualTo(index);
+            assertThat(shop.swarm.view().index())
+                    .as("the state after a refusal")
+                    .isEqualTo(index);
             return false;
         }
     }

@@ -1,59 +1,61 @@
 package org.skep.backups.model;
 
-import java.util.UUID;
-import org.skep.store.backup.Backup;
-import org.skep.backups.repository.BackupContent;
 import com.google.protobuf.ByteString;
-import org.skep.control.server.authz.CallAuthorization;
-import org.skep.protocol.access.CallerIdentity;
-import org.skep.releases.CanaryOptions;
-import org.skep.protocol.Cluster;
-import java.util.Comparator;
-import java.util.function.Consumer;
-import org.skep.protocol.control.ContentList;
-import org.skep.control.server.content.ContentMethods;
-import org.skep.control.server.endpoint.ControlGrpcService;
-import org.skep.api.swarm.Controller;
-import org.skep.protocol.control.DeployStackRequest;
-import java.time.Duration;
-import java.io.IOException;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
-import org.skep.protocol.IngressNetwork;
-import org.skep.store.backup.Inventory;
-import org.skep.control.LeaderStub;
-import java.util.List;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.MetadataUtils;
-import org.skep.protocol.NodeStatus;
-import org.skep.ingress.PasswordController;
-import org.skep.plugin.host.PluginSwarm;
-import org.skep.protocol.revision.Requester;
-import org.skep.protocol.control.RestoreObjectsRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.skep.api.swarm.Controller;
+import org.skep.backups.SimulatedSwarm;
+import org.skep.backups.repository.BackupContent;
 import org.skep.backups.restore.RestoredState;
-import org.skep.protocol.revision.Revision;
-import org.skep.store.Revisions;
-import org.skep.protocol.control.RollbackServiceRequest;
-import org.skep.protocol.control.RollbackStackRequest;
+import org.skep.backups.restore.UnfinishedUpdates;
+import org.skep.control.LeaderStub;
+import org.skep.control.server.authz.CallAuthorization;
+import org.skep.control.server.content.ContentMethods;
+import org.skep.control.server.endpoint.ControlGrpcService;
+import org.skep.ingress.PasswordController;
 import org.skep.ingress.RouteController;
 import org.skep.ingress.RouteExtension;
-import io.grpc.Server;
+import org.skep.ingress.RouteSecrets;
+import org.skep.plugin.host.PluginSwarm;
+import org.skep.protocol.Cluster;
+import org.skep.protocol.IngressNetwork;
+import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import java.util.Set;
-import org.skep.backups.SimulatedSwarm;
-import org.skep.protocol.stack.StackChange;
-import org.skep.protocol.control.StackChangeList;
-import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
-import org.skep.backups.restore.UnfinishedUpdates;
+import org.skep.protocol.access.CallerIdentity;
+import org.skep.protocol.access.UserRole;
+import org.skep.protocol.control.ContentList;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.DeployStackRequest;
+import org.skep.protocol.control.RestoreObjectsRequest;
+import org.skep.protocol.control.RollbackServiceRequest;
+import org.skep.protocol.control.RollbackStackRequest;
+import org.skep.protocol.control.StackChangeList;
 import org.skep.protocol.control.UpdateContentRequest;
 import org.skep.protocol.control.UpdateServiceRequest;
-import org.skep.protocol.access.UserRole;
-import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.revision.Requester;
+import org.skep.protocol.revision.Revision;
+import org.skep.protocol.stack.StackChange;
+import org.skep.protocol.stack.StackSpec;
+import org.skep.releases.CanaryOptions;
+import org.skep.store.Revisions;
+import org.skep.store.backup.Backup;
+import org.skep.store.backup.Inventory;
+
 /** A simulated swarm with the plug-ins for routes, canaries and Git, which users reach through the Control API. */
 final class Shop implements AutoCloseable {
     static final String ADMIN = "ann";
@@ -66,21 +68,31 @@ final class Shop implements AutoCloseable {
     private final Controller gitController;
     private final RouteExtension routes = new RouteExtension(ingress, bindings -> Set.of());
     private final CanaryOptions canaries = new CanaryOptions();
+    private final RouteSecrets secrets = new RouteSecrets(ingress);
     private final Server server;
     private final ManagedChannel channel;
 
     Shop(Controller gitController) throws IOException, InterruptedException {
         this.gitController = gitController;
         String name = UUID.randomUUID().toString();
-        server = InProcessServerBuilder.forName(name).directExecutor().addService(new ControlGrpcService(swarm.fixture.control())).build().start();
-        channel = InProcessChannelBuilder.forName(name).directExecutor().propagateCauseWithStatus(true).build();
+        server = InProcessServerBuilder.forName(name)
+                .directExecutor()
+                .addService(new ControlGrpcService(swarm.fixture.control()))
+                .build()
+                .start();
+        channel = InProcessChannelBuilder.forName(name)
+                .directExecutor()
+                .propagateCauseWithStatus(true)
+                .build();
         swarm.serviceExtensions.add("ingress", routes);
         swarm.serviceExtensions.add("releases", canaries);
+        swarm.extensions.secrets().plugins().add("ingress", secrets);
         swarm.store.write(tx -> tx.create(IngressNetwork.create()));
         setLimitedRole(UserRole.USER_ROLE_OPERATOR);
         for (String host : List.of("host1", "host2")) {
-swarm.changeNode(swarm.join(host), node -> node.getDescriptionBuilder().setGivesFiles(true));
-}
+            swarm.changeNode(
+                    swarm.join(host), node -> node.getDescriptionBuilder().setGivesFiles(true));
+        }
         startPlugins();
     }
 
@@ -91,21 +103,30 @@ swarm.changeNode(swarm.join(host), node -> node.getDescriptionBuilder().setGives
     }
 
     void setLimitedRole(UserRole role) {
-        Cluster.Builder cluster = swarm.view().cluster().orElseThrow().toBuilder().clearAccess();
+        Cluster.Builder cluster =
+                swarm.view().cluster().orElseThrow().toBuilder().clearAccess();
         cluster.getAccessBuilder().addUsersBuilder().setId("1").setName(ADMIN).setRole(UserRole.USER_ROLE_ADMIN);
-        cluster.getAccessBuilder().addLimitedUsersBuilder().setId("2").setName(LIMITED).setRole(role).addStacks("shop*");
+        cluster.getAccessBuilder()
+                .addLimitedUsersBuilder()
+                .setId("2")
+                .setName(LIMITED)
+                .setRole(role)
+                .addStacks("shop*");
         swarm.store.write(tx -> tx.update(cluster.build()));
     }
 
     LeaderStub as(String user) {
         Metadata headers = new Metadata();
-        headers.put(CallAuthorization.HEADER, CallerIdentity.newBuilder()
-                .setUser(user)
-                .setRole(user.equals(ADMIN) ? UserRole.USER_ROLE_ADMIN : UserRole.USER_ROLE_OPERATOR)
-                .setSwarmUser(true)
-                .setLimited(user.equals(LIMITED))
-                .build());
-        return new LeaderStub(ControlGrpc.newBlockingV2Stub(channel).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)));
+        headers.put(
+                CallAuthorization.HEADER,
+                CallerIdentity.newBuilder()
+                        .setUser(user)
+                        .setRole(user.equals(ADMIN) ? UserRole.USER_ROLE_ADMIN : UserRole.USER_ROLE_OPERATOR)
+                        .setSwarmUser(true)
+                        .setLimited(user.equals(LIMITED))
+                        .build());
+        return new LeaderStub(ControlGrpc.newBlockingV2Stub(channel)
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)));
     }
 
     private static Requester by(String user) {
@@ -113,17 +134,27 @@ swarm.changeNode(swarm.join(host), node -> node.getDescriptionBuilder().setGives
     }
 
     List<StackChange> deploy(String user, StackSpec.Builder spec, boolean prune, String commit) {
-        DeployStackRequest request = DeployStackRequest.newBuilder().setStack(ShopFiles.STACK).setSpec(spec).setPrune(prune).setCommit(commit).setBy(by(user)).build();
+        DeployStackRequest request = DeployStackRequest.newBuilder()
+                .setStack(ShopFiles.STACK)
+                .setSpec(spec)
+                .setPrune(prune)
+                .setCommit(commit)
+                .setBy(by(user))
+                .build();
         return as(user).list(leader -> leader.deployStack(request), StackChangeList::getChangesList);
     }
 
     void rollBackStack(String user) {
-        RollbackStackRequest request = RollbackStackRequest.newBuilder().setStack(ShopFiles.STACK).setBy(by(user)).build();
+        RollbackStackRequest request = RollbackStackRequest.newBuilder()
+                .setStack(ShopFiles.STACK)
+                .setBy(by(user))
+                .build();
         as(user).list(leader -> leader.rollbackStack(request), StackChangeList::getChangesList);
     }
 
     void restoreStack(String user, BackupContent backup) {
-        Backup objects = new RestoredState(new UnfinishedUpdates(backup).rollBack()).forStack(ShopFiles.STACK, SimulatedSwarm.TARGET, swarm.view());
+        Backup objects = new RestoredState(new UnfinishedUpdates(backup).rollBack())
+                .forStack(ShopFiles.STACK, SimulatedSwarm.TARGET, swarm.view());
         RestoreObjectsRequest request = RestoreObjectsRequest.newBuilder()
                 .setClusterId(objects.cluster().getId())
                 .addAllObjects(Inventory.of(objects.objects()).toList())
@@ -138,18 +169,35 @@ swarm.changeNode(swarm.join(host), node -> node.getDescriptionBuilder().setGives
     }
 
     void updateWeb(String user, Consumer<ServiceSpec.Builder> change) {
-        UpdateServiceRequest.Builder request = UpdateServiceRequest.newBuilder().setId(web().getId()).setVersion(web().getMeta().getVersion()).setSpec(web().getSpec()).setBy(by(user));
+        UpdateServiceRequest.Builder request = UpdateServiceRequest.newBuilder()
+                .setId(web().getId())
+                .setVersion(web().getMeta().getVersion())
+                .setSpec(web().getSpec())
+                .setBy(by(user));
         change.accept(request.getSpecBuilder());
         as(user).call(leader -> leader.updateService(request.build()));
     }
 
     void rollBackWeb(String user) {
-        as(user).call(leader -> leader.rollbackService(RollbackServiceRequest.newBuilder().setId(web().getId()).setVersion(web().getMeta().getVersion()).setBy(by(user)).build()));
+        as(user).call(leader -> leader.rollbackService(RollbackServiceRequest.newBuilder()
+                .setId(web().getId())
+                .setVersion(web().getMeta().getVersion())
+                .setBy(by(user))
+                .build()));
     }
 
     void updateContent(String user, ContentMethods<?, ?, ?> methods, String name, String content) {
-        long newest = as(user).list(methods.history(), LeaderStub.reference(name), ContentList::getContentsList).get(0).getNumber();
-        as(user).call(methods.update(), UpdateContentRequest.newBuilder().setId(name).setAfter(newest).setData(ByteString.copyFromUtf8(content)).setBy(by(user)).build());
+        long newest = as(user).list(methods.history(), LeaderStub.reference(name), ContentList::getContentsList)
+                .get(0)
+                .getNumber();
+        as(user).call(
+                        methods.update(),
+                        UpdateContentRequest.newBuilder()
+                                .setId(name)
+                                .setAfter(newest)
+                                .setData(ByteString.copyFromUtf8(content))
+                                .setBy(by(user))
+                                .build());
     }
 
     List<Revision> history() {
@@ -167,7 +215,10 @@ swarm.changeNode(swarm.join(host), node -> node.getDescriptionBuilder().setGives
 
     void crash(Task task) {
         Task.Builder failed = task.toBuilder();
-        failed.getStatusBuilder().setState(TaskState.FAILED).setTimestamp(Times.timestamp(swarm.now())).setAppliedAt(Times.timestamp(swarm.now()));
+        failed.getStatusBuilder()
+                .setState(TaskState.FAILED)
+                .setTimestamp(Times.timestamp(swarm.now()))
+                .setAppliedAt(Times.timestamp(swarm.now()));
         swarm.store.write(tx -> tx.update(failed.build()));
     }
 
@@ -184,6 +235,7 @@ swarm.changeNode(swarm.join(host), node -> node.getDescriptionBuilder().setGives
         server.shutdownNow();
         swarm.serviceExtensions.remove(routes);
         swarm.serviceExtensions.remove(canaries);
+        swarm.extensions.secrets().plugins().remove(secrets);
         ingress.close();
         git.close();
         swarm.close();

@@ -1,18 +1,19 @@
 package org.skep.backups.model;
 
-import org.skep.protocol.Annotations;
 import com.google.protobuf.ByteString;
+import java.util.Locale;
+import org.skep.backups.SampleServices;
+import org.skep.control.Stacks;
+import org.skep.protocol.Annotations;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.ContainerSpec;
-import java.util.Locale;
 import org.skep.protocol.Mount;
-import org.skep.backups.SampleServices;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.stack.StackSpec;
-import org.skep.control.Stacks;
 import org.skep.protocol.UpdateConfig;
+import org.skep.protocol.stack.StackSpec;
+
 /** Converts the model's facts to the specifications of the stack {@code shop}. */
 final class ShopFiles {
     static final String STACK = "shop";
@@ -28,17 +29,25 @@ final class ShopFiles {
     }
 
     static Annotations inStack(String name) {
-        return Annotations.newBuilder().setName(name).putLabels(Stacks.LABEL, STACK).build();
+        return Annotations.newBuilder()
+                .setName(name)
+                .putLabels(Stacks.LABEL, STACK)
+                .build();
     }
 
     static SecretSpec secret(String name, String content) {
-        return SecretSpec.newBuilder().setAnnotations(inStack(name)).setData(ByteString.copyFromUtf8(content)).build();
+        return SecretSpec.newBuilder()
+                .setAnnotations(inStack(name))
+                .setData(ByteString.copyFromUtf8(content))
+                .build();
     }
 
     static StackSpec.Builder stack(Facts files) {
         StackSpec.Builder stack = StackSpec.newBuilder().addServices(web(files));
         stack.addSecrets(secret(name(Key.SECRET), files.get(Key.SECRET)));
-        stack.addConfigsBuilder().setAnnotations(inStack(name(Key.CONFIG))).setData(ByteString.copyFromUtf8(files.get(Key.CONFIG)));
+        stack.addConfigsBuilder()
+                .setAnnotations(inStack(name(Key.CONFIG)))
+                .setData(ByteString.copyFromUtf8(files.get(Key.CONFIG)));
         stack.addConfigsBuilder().setAnnotations(inStack("shop_job")).setData(ByteString.copyFromUtf8(ADMIN_SCRIPT));
         if (files.has(Key.API)) {
             stack.addServices(service(name(Key.API), files.get(Key.API)));
@@ -92,7 +101,8 @@ final class ShopFiles {
 
     static void setRoutes(ServiceSpec.Builder web, Facts facts) {
         String site = HOST + ":80" + (facts.has(Key.AUTH) ? ",auth=secret:" + facts.get(Key.AUTH) : "");
-        String admin = facts.has(Key.ADMIN_AUTH) ? " " + HOST + "/admin:80,auth=secret:" + facts.get(Key.ADMIN_AUTH) : "";
+        String admin =
+                facts.has(Key.ADMIN_AUTH) ? " " + HOST + "/admin:80,auth=secret:" + facts.get(Key.ADMIN_AUTH) : "";
         web.getAnnotationsBuilder().putLabels("skep.route", site + admin);
     }
 }

@@ -1,14 +1,15 @@
 package org.skep.backups.model;
 
-import java.util.function.Consumer;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
-import org.skep.git.remote.Remote;
-import org.skep.git.remote.Repositories;
+import java.util.function.Consumer;
 import org.skep.api.command.Session;
 import org.skep.api.stack.StackDeployer;
 import org.skep.api.stack.StackUser;
+import org.skep.git.remote.Remote;
+import org.skep.git.remote.Repositories;
+
 /** A Git server whose commits are passed to a function, in place of the shell's {@code stack deploy}. */
 final class SimulatedRepository implements Repositories, Repositories.Head, StackDeployer {
     String commit = "";
@@ -44,7 +45,8 @@ final class SimulatedRepository implements Repositories, Repositories.Head, Stac
     public void authorize(StackUser stored, String stack, List<String> secrets) {}
 
     @Override
-    public void deploy(StackUser stored, String stack, List<String> flags, InputStream archive, Consumer<String> output) {
+    public void deploy(
+            StackUser stored, String stack, List<String> flags, InputStream archive, Consumer<String> output) {
         deployAs.accept(stored.name());
     }
 

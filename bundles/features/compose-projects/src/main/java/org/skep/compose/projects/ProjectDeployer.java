@@ -108,7 +108,8 @@ public record ProjectDeployer(
     }
 
     List<StackChange> deploy(String name, StackSpec spec, boolean prune) {
-        List<StackChange> changes = control.stacks().deploy(name, spec, prune, Requesters.of(session));
+        List<StackChange> changes = control.stacks()
+                .deploy(name, spec.toBuilder().setKeepFailedTasks(true).build(), prune, Requesters.of(session));
         // Use standard error, because standard output is reserved for the output of a one-off command.
         StackChanges.progressLines(changes).forEach(session.err()::println);
         session.err().flush();

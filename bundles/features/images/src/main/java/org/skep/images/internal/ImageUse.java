@@ -5,26 +5,23 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.protocol.PreStartStep;
-import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Revision;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /**
  * A reference to a stored image in the specification of a service.
  *
- * @param current false if only a rollback would restore the specification
+ * @param current false if the specification is only in a history
  */
 record ImageUse(SwarmImageName image, String service, boolean current) {
 
     /** Returns the references in the services and in the revisions of services and stacks. */
     static List<ImageUse> all(View view) {
         List<ImageUse> uses = new ArrayList<>();
-        for (Service service : view.services().all()) {
-            uses.addAll(of(service.getSpec(), /* current= */ true));
-            uses.addAll(of(service.getRetainedSpec(), /* current= */ true));
-            uses.addAll(of(service.getPreviousSpec(), /* current= */ false));
-        }
+        SpecsInUse.required(view).forEach(spec -> uses.addAll(of(spec, /* current= */ true)));
+        SpecsInUse.restorable(view).forEach(spec -> uses.addAll(of(spec, /* current= */ false)));
         for (Revision revision : view.revisions().all()) {
             Stream.concat(Stream.of(revision.getSpec()), revision.getStack().getServicesList().stream())
                     .forEach(spec -> uses.addAll(of(spec, /* current= */ false)));

@@ -148,7 +148,7 @@ class MigrationOperationsTest {
                 .addServices(service)
                 .build();
         StackOperations.DeployRequest request =
-                new StackOperations.DeployRequest("shop", spec, true, Requester.getDefaultInstance(), 0);
+                new StackOperations.DeployRequest("shop", spec, true, Requester.getDefaultInstance());
         return stacks.deploy(request, false).stream()
                 .filter(change -> change.getAction() != StackChange.Action.NONE)
                 .toList();

@@ -19,10 +19,10 @@ import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateConfig;
-import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.store.Revisions;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Presents a service to plug-ins. */
@@ -39,8 +39,15 @@ record StoredServiceInfo(Service service, View view, Instant now) implements Ser
     }
 
     @Override
+    public List<ServiceDefinition> servingDefinitions() {
+        return SpecsInUse.serving(service)
+                .<ServiceDefinition>map(SpecDefinition::new)
+                .toList();
+    }
+
+    @Override
     public ServiceDefinition effectiveDefinition() {
-        return new SpecDefinition(UpdateHolds.effectiveSpec(service));
+        return new SpecDefinition(SpecsInUse.effective(service));
     }
 
     @Override

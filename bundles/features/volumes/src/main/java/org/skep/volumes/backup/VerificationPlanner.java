@@ -14,13 +14,13 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
-import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.Volume;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.VolumeVerification;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.store.RegistryAuthInjector;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.store.volume.VolumeUse;
 import org.skep.template.task.TaskTemplates;
@@ -73,7 +73,7 @@ record VerificationPlanner(View view, Volume volume, Node node) {
                         || stack.equals(Stacks.nameOf(service.getSpec().getAnnotations())))
                 .flatMap(service -> VolumeUse.possibleTasks(service, volume)
                         .map(task -> task.toBuilder()
-                                .setSpec(UpdateHolds.effectiveSpec(service).getTask())
+                                .setSpec(SpecsInUse.effective(service).getTask())
                                 .build())
                         .filter(task -> !mounts(task).isEmpty())
                         .limit(1))

@@ -13,6 +13,8 @@ import org.skep.api.command.Session;
  * a service. The {@code stack} commands call the methods on the user's thread, on any manager.
  */
 public interface StackSource {
+    /** {@code stack restore} recreates a missing resource of this kind that has the name of the stack. */
+    String RESOURCE_KIND = "source";
 
     /**
      * A flag of {@code stack deploy} that takes a value.

@@ -34,11 +34,16 @@ public interface ServiceInfo {
     ServiceDefinition definition();
 
     /**
-     * Returns the previous revision's definition while the service waits for pre-start steps, including the steps of a
-     * dependency. Otherwise returns {@link #definition}.
+     * Returns the previous revision's definition while the service waits for the promotion of canaries, or for pre-start
+     * steps, including the steps of a dependency. Otherwise returns {@link #definition}.
      */
     default ServiceDefinition effectiveDefinition() {
         return definition();
+    }
+
+    /** Returns the definitions that replicas may run, oldest first: two during an update, and otherwise one. */
+    default List<ServiceDefinition> servingDefinitions() {
+        return List.of(effectiveDefinition());
     }
 
     default String name() {

@@ -7,7 +7,6 @@ import java.util.List;
 import org.skep.node.lifecycle.ForcedClusterState;
 import org.skep.node.state.NodeRecord;
 import org.skep.protocol.Certificate;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.JobRun;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
@@ -22,6 +21,7 @@ import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.volume.PendingRestore;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Revisions;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.store.backup.Backup;
 
@@ -129,8 +129,8 @@ public record RestoredClusterState(NodeRecord self, String hostname, Backup back
 
     static Service resetSpecVersion(Service service) {
         Service.Builder changed = service.toBuilder().clearPreviousSpecVersion();
-        if (CheckedUpdates.isUnpromoted(service)) {
-            // New tasks of the previous specification must not count as canaries.
+        if (SpecsInUse.isUnfinished(service)) {
+            // New tasks of the previous specification must not count as tasks of the update.
             changed.setPreviousSpecVersion(OUTDATED_SPEC_VERSION);
         }
         return service.hasSpecVersion()

@@ -18,11 +18,11 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.template.task.TaskTemplates;
 
@@ -247,7 +247,7 @@ public record VolumeUse(View view) {
                 .get(task.getServiceId())
                 .filter(service -> !PreStartSteps.isStep(task))
                 .map(service -> task.toBuilder()
-                        .setSpec(UpdateHolds.effectiveSpec(service).getTask())
+                        .setSpec(SpecsInUse.effective(service).getTask())
                         .build())
                 .orElse(task);
     }

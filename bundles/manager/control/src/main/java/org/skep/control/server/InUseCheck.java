@@ -1,27 +1,20 @@
 package org.skep.control.server;
 
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.protocol.Names;
-import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.UpdateConfig.FailureAction;
-import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Rejects the removal of an object that is in use. */
 public final class InUseCheck {
 
     private static final int MAX_NAMES_SHOWN = 5;
-
-    private static final Set<UpdateState> MAY_FAIL = Set.of(UpdateState.UPDATING, UpdateState.PAUSED);
 
     private InUseCheck() {}
 
@@ -43,7 +36,14 @@ public final class InUseCheck {
      */
     public static void check(String noun, String name, String dependentKind, List<String> names) {
         if (!names.isEmpty()) {
-            throw inUseError(noun, name, names.size() == 1 ? dependentKind : dependentKind + "s", names);
+            throw inUseError(noun, name, dependentKind + (names.size() == 1 ? " " : "s ") + formatNames(names));
+        }
+    }
+
+    /** @param users each with its kind, such as {@code route example.com} */
+    public static void checkUsers(String noun, String name, List<String> users) {
+        if (!users.isEmpty()) {
+            throw inUseError(noun, name, formatNames(users));
         }
     }
 
@@ -62,22 +62,23 @@ public final class InUseCheck {
     }
 
     /**
-     * Rejects the removal of an object that an automatic rollback may need.
+     * Rejects the removal of an object that old tasks, or the rollback of an unfinished or failed change, may need.
      *
      * @param uses tests whether a specification uses the object
-     * @throws SkepException {@code IN_USE} if a failed update would roll back to a specification that uses the object
+     * @throws SkepException {@code IN_USE}
      */
     public static void checkRollbackTargets(String noun, String name, View view, Predicate<ServiceSpec> uses) {
-        List<String> services = view.services().all().stream()
-                .filter(service -> automaticRollbackTarget(service).filter(uses).isPresent())
-                .map(Names::of)
+        List<String> services = SpecsInUse.required(view)
+                .filter(uses)
+                .map(spec -> spec.getAnnotations().getName())
+                .distinct()
                 .sorted()
                 .toList();
         if (!services.isEmpty()) {
             throw SkepException.state(
                     ErrorCodes.IN_USE,
                     noun + " " + name + " may be needed again if the update of " + formatNames(services) + " fails",
-                    "remove it after the update, which \"service update NAME\" continues if it is paused");
+                    "remove it after the update, and the release of its stack, have succeeded");
         }
     }
 
@@ -99,19 +100,10 @@ public final class InUseCheck {
                 : shownNames;
     }
 
-    private static SkepException inUseError(String noun, String name, String dependentKinds, List<String> names) {
+    private static SkepException inUseError(String noun, String name, String users) {
         return SkepException.state(
                 ErrorCodes.IN_USE,
-                noun + " " + name + " is in use by " + dependentKinds + " " + formatNames(names),
+                noun + " " + name + " is in use by " + users,
                 "remove the objects that use it first");
-    }
-
-    /** Returns the specification that is restored automatically if the current update fails. */
-    public static Optional<ServiceSpec> automaticRollbackTarget(Service service) {
-        return Optional.of(service)
-                .filter(updated -> updated.hasPreviousSpec()
-                        && MAY_FAIL.contains(updated.getUpdateStatus().getState())
-                        && updated.getSpec().getUpdate().getFailureAction() == FailureAction.ROLLBACK)
-                .map(Service::getPreviousSpec);
     }
 }

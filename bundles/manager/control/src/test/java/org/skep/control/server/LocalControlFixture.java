@@ -1,8 +1,6 @@
 package org.skep.control.server;
 
 import java.time.Clock;
-import org.skep.control.server.service.ServiceExtensions;
-import org.skep.control.server.service.ServiceWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +19,10 @@ import org.skep.control.server.node.NodeOperations;
 import org.skep.control.server.secret.ContentService;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.RebalanceOperations;
+import org.skep.control.server.service.ServiceExtensions;
 import org.skep.control.server.service.ServiceOperations;
 import org.skep.control.server.service.ServiceWatches;
+import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.service.TaskOperations;
 import org.skep.control.server.stack.StackOperations;
 import org.skep.control.server.volume.VolumeOperations;
@@ -51,7 +51,8 @@ public final class LocalControlFixture {
         this(membership, store, consensus, new ServiceExtensions(), Clock.systemUTC());
     }
 
-    public LocalControlFixture(SwarmMembership membership, Store store, Consensus consensus, ServiceExtensions extensions, Clock clock) {
+    public LocalControlFixture(
+            SwarmMembership membership, Store store, Consensus consensus, ServiceExtensions extensions, Clock clock) {
         access.bindMembership(membership);
         access.bindStore(store);
         access.bindConsensus(consensus);
@@ -61,7 +62,8 @@ public final class LocalControlFixture {
         PlacementStrategyRegistry strategies = new PlacementStrategyRegistry();
         NetworkOperations networks = new NetworkOperations(access, drivers);
         VolumeOperations volumes = new VolumeOperations(access, drivers);
-        StackOperations stacks = new StackOperations(access, networks, volumes, new ServiceWriter(strategies, drivers, clock), extensions);
+        StackOperations stacks = new StackOperations(
+                access, networks, volumes, new ServiceWriter(strategies, drivers, clock), extensions);
         List.of(
                         new ServiceOperations(access, strategies, drivers, extensions, clock),
                         stacks,
@@ -69,14 +71,14 @@ public final class LocalControlFixture {
                         new NodeOperations(access),
                         networks,
                         volumes,
-                        new ContentService(access),
+                        new ContentService(access, extensions),
                         plugins,
                         upgrades,
                         new RegistryOperations(access),
                         taskAccess,
                         new ClusterOperations(access),
                         new RebalanceOperations(access),
-                        new BackupOperations(access, networks, volumes, strategies, drivers),
+                        new BackupOperations(access, stacks),
                         new UserOperations(access))
                 .forEach(methods::bindProvider);
     }

@@ -28,13 +28,13 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskPorts;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.network.Attached;
 import org.skep.protocol.network.HostPeer;
 import org.skep.protocol.network.NamedService;
 import org.skep.protocol.network.NamedTask;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.placement.StaleStatus;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.template.task.TaskTemplates;
 
@@ -147,7 +147,7 @@ final class TopologyUpdates {
 
     static Optional<TopologyUpdate> of(Service service, View view) {
         Map<String, Attached.Builder> networks = new LinkedHashMap<>();
-        ServiceSpec effective = UpdateHolds.effectiveSpec(service);
+        ServiceSpec effective = SpecsInUse.effective(service);
         for (NetworkAttachmentConfig config : effective.getTask().getNetworksList()) {
             view.networks()
                     .get(config.getTarget())

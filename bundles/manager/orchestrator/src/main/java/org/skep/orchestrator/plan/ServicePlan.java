@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.JobRun;
 import org.skep.protocol.JobStatus;
 import org.skep.protocol.Service;
@@ -181,17 +180,9 @@ public final class ServicePlan {
         return TaskFactory.newTask(service, slot, desired, view, now);
     }
 
-    /** Returns the service as its tasks must be, apart from the canaries: unchanged until the canaries are promoted. */
+    /** Returns the service as its tasks must be, apart from the tasks that an update has started. */
     public Service stableService() {
-        if (!CheckedUpdates.isUnpromoted(service)) {
-            return service;
-        }
-        return service.toBuilder()
-                .setSpec(service.getPreviousSpec())
-                .setSpecVersion(service.getPreviousSpecVersion())
-                .clearPreStart()
-                .clearHeldBy()
-                .build();
+        return TaskFactory.outsideUpdate(service);
     }
 
     public void create(SlotKey slot, TaskState desired) {

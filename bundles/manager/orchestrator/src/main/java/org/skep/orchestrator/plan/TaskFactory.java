@@ -14,6 +14,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateHolds;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Creates tasks from a service's spec. */
@@ -27,6 +28,11 @@ public final class TaskFactory {
         // If the slot was stopped temporarily, the new task reuses the previous task's container.
         previous.flatMap(old -> ResumableContainer.find(old, task)).ifPresent(task::setResumes);
         return task.build();
+    }
+
+    /** Returns the service with the specification of the tasks that no update starts. */
+    public static Service outsideUpdate(Service service) {
+        return SpecsInUse.keepsOldTasks(service) && !service.hasJobStatus() ? SpecsInUse.stable(service) : service;
     }
 
     /** Creates the task for the service's current pre-start step. The task has no ports. */
@@ -49,10 +55,7 @@ public final class TaskFactory {
 
     private static Service withSpecToRun(Service service, Optional<Task> previous) {
         if (runsRetainedSpec(service)) {
-            return service.toBuilder()
-                    .setSpec(service.getRetainedSpec())
-                    .setSpecVersion(service.getRetainedSpecVersion())
-                    .build();
+            return SpecsInUse.stable(service);
         }
         // Until the pre-start steps have completed, a replacement runs the same version as the task that it replaces.
         boolean keepsSpec = previous.isPresent() && UpdateHolds.keepsPreviousRevision(service);

@@ -214,9 +214,16 @@ public final class TaskMover implements Reconciler {
                 .isPresent();
         if (stillMarked && tx.services().get(move.service().getId()).isPresent()) {
             SlotKey slot = SlotKey.of(move.original(), move.service());
-            tx.create(TaskFactory.newTask(move.service(), slot, TaskState.RUNNING, tx, timers.now()).toBuilder()
-                    .setNodeId(move.original().getRelocation().getNodeId())
-                    .build());
+            tx.create(
+                    TaskFactory.newTask(
+                                    TaskFactory.outsideUpdate(move.service()),
+                                    slot,
+                                    TaskState.RUNNING,
+                                    tx,
+                                    timers.now())
+                            .toBuilder()
+                            .setNodeId(move.original().getRelocation().getNodeId())
+                            .build());
         }
     }
 

@@ -1,6 +1,7 @@
 package org.skep.orchestrator.restart;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import org.skep.orchestrator.plan.RestartRules;
 import org.skep.orchestrator.plan.ServicePlan;
@@ -13,6 +14,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.Outdated;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.store.volume.VolumeUse;
 
@@ -23,16 +25,25 @@ public final class RestartSupervisor {
 
     public static void reconcileSlot(ServicePlan plan, Slot slot) {
         Service service = plan.service();
-        if (!CheckedUpdates.isUnpromoted(service)) {
+        if (!keepsOldTask(plan, slot)) {
             reconcileTasks(plan, slot, service);
             return;
         }
-        // A canary and the old task beside it are restarted independently, each in its own revision.
-        List<Task> canaries = slot.tasks().stream()
+        // A new task and the old task beside it are restarted independently, each in its own revision.
+        List<Task> newTasks = slot.tasks().stream()
                 .filter(task -> task.getSpecVersion().equals(service.getSpecVersion()))
                 .toList();
-        reconcileTasks(plan, new Slot(slot.key(), canaries), service);
-        reconcileTasks(plan, slot.without(canaries), plan.stableService());
+        reconcileTasks(plan, new Slot(slot.key(), newTasks), service);
+        reconcileTasks(plan, slot.without(newTasks), plan.stableService());
+    }
+
+    /** Except for a canary, a new task that runs has replaced the old task of its slot. */
+    private static boolean keepsOldTask(ServicePlan plan, Slot slot) {
+        Service service = plan.service();
+        return CheckedUpdates.isUnpromoted(service)
+                || SpecsInUse.keepsOldTasks(service)
+                        && slot.activeTasks().stream()
+                                .noneMatch(task -> isRunningAndUpToDate(task, service, plan.view()));
     }
 
     /** @param service has the specification that the tasks must run */
@@ -101,6 +112,10 @@ public final class RestartSupervisor {
         active.stream()
                 .filter(task -> isRunningAndUpToDate(task, service, plan.view()))
                 .reduce((older, newer) -> newer)
+                // A secret of the old revision has changed, so no task matches. The newer tasks are replaced canaries.
+                .or(() -> active.stream()
+                        .filter(task -> !service.equals(plan.service()) && TaskStates.isRunning(task))
+                        .min(Comparator.comparing(TaskStates::createdAt)))
                 .ifPresent(kept -> active.stream()
                         .filter(task -> task != kept)
                         .forEach(task -> plan.setDesiredState(task, TaskState.SHUTDOWN)));

@@ -43,7 +43,8 @@ record SlotUpdate(
                 .toList();
         // New slots and slots with a move in progress are not part of the update.
         boolean started = !newTasks.isEmpty()
-                && slot.tasks().stream().anyMatch(task -> !hasCurrentSpec(task, service))
+                && (service.getUpdateStatus().getRetried()
+                        || slot.tasks().stream().anyMatch(task -> !hasCurrentSpec(task, service)))
                 && slot.tasks().stream().noneMatch(Task::hasRelocation);
         return new SlotUpdate(
                 slot,

@@ -41,6 +41,11 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
         return Optional.ofNullable(CURRENT.get());
     }
 
+    /** Runs work that a user has caused earlier, as if the user made this call now. */
+    public void run(Runnable work) {
+        Context.current().withValue(CURRENT, this).run(work);
+    }
+
     /**
      * Authorizes the call against the same state that the call reads or writes, so that a user cannot make a change
      * after being removed.

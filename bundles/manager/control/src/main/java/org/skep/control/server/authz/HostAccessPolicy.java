@@ -1,5 +1,6 @@
 package org.skep.control.server.authz;
 
+import com.google.protobuf.Message;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +11,9 @@ import org.skep.api.command.StackScope;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
+import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
+import org.skep.control.server.content.StoredContent;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Driver;
@@ -27,6 +31,7 @@ import org.skep.protocol.TaskSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.Constraint;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.store.volume.VolumeUse;
 
@@ -95,8 +100,7 @@ public record HostAccessPolicy(View view, StackScope scope) {
         if (volumes.isEmpty() || !restrictsOperators()) {
             return Optional.empty();
         }
-        return view.services().all().stream()
-                .map(Service::getSpec)
+        return SpecsInUse.required(view)
                 .filter(service -> overlap(volumes, volumesOf(service)))
                 .filter(service -> findOwnAccess(service.getTask()).isPresent())
                 .map(service -> service.getAnnotations().getName())
@@ -142,7 +146,11 @@ public record HostAccessPolicy(View view, StackScope scope) {
                 .flatMap(mount -> findAccess(mount).stream())
                 .findFirst()
                 .or(() -> spec.getNetworksList().stream()
-                        .flatMap(attachment -> view.networks().get(attachment.getTarget()).stream())
+                        .flatMap(attachment -> view
+                                .networks()
+                                .get(attachment.getTarget())
+                                .or(() -> view.networks().named(attachment.getTarget()))
+                                .stream())
                         .filter(HostAccessPolicy::isHostNetwork)
                         .map(network -> "host networking (network " + Names.of(network) + ")")
                         .findFirst())
@@ -229,6 +237,36 @@ public record HostAccessPolicy(View view, StackScope scope) {
                             Permission.HOST_ACCESS,
                             () -> change + " service " + name + ", which has " + access + ",")));
         }
+    }
+
+    /** The orchestrator starts the old revision of an unfinished update without a user, so its changes count too. */
+    void checkRollbackTarget(Principal caller, Service before, Service after) {
+        Service target = SpecsInUse.stable(after);
+        if (!target.getSpec().equals(before.getSpec()) && !target.getSpec().equals(after.getSpec())) {
+            checkService(caller, SpecsInUse.stable(before), target);
+        }
+    }
+
+    /** Checks new content that a service with host access would receive in the rollback of another user's release. */
+    <T extends Message> void checkContent(Principal caller, ContentKind<T> kind, T object) {
+        StoredContent content = kind.read().apply(object);
+        String name = content.name().isEmpty() ? content.version().getName() : content.name();
+        SpecsInUse.ofUnsuccessfulReleases(view)
+                .filter(spec -> new ContentReader<>(kind, view).isUsedBy(spec, name))
+                .forEach(spec -> findServiceAccess(spec)
+                        .ifPresent(access -> caller.require(
+                                Permission.HOST_ACCESS,
+                                () -> "a rollback would give " + kind.noun() + " " + name + " to service "
+                                        + spec.getAnnotations().getName() + ", which has " + access
+                                        + ", so the change")));
+    }
+
+    /** Whether some users may change the tasks of the second specification, but not those of the first. */
+    public static boolean hasMoreAccess(View view, ServiceSpec first, ServiceSpec second) {
+        return Stream.of(StackScope.ALL, new StackScope(List.of("*")))
+                .map(scope -> new HostAccessPolicy(view, scope))
+                .anyMatch(policy -> policy.findServiceAccess(first).isPresent()
+                        && policy.findServiceAccess(second).isEmpty());
     }
 
     /** All labels count, because plug-ins, proxies and the templates of tasks read them. */

@@ -15,8 +15,8 @@ import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.PreStartStep;
 import org.skep.protocol.RegistryLogins;
-import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Decides which images and registry logins a user who is limited to stacks may use. */
@@ -136,8 +136,7 @@ public record ImagePolicy(View view, StackScope scope) {
     }
 
     private Stream<ServiceSpec> services(boolean own) {
-        return view.services().all().stream()
-                .map(Service::getSpec)
+        return SpecsInUse.required(view)
                 .filter(service -> scope.includes(Stacks.nameOf(service.getAnnotations())) == own);
     }
 }

@@ -4,8 +4,11 @@ import com.google.protobuf.Message;
 import java.util.Optional;
 import org.skep.api.command.StackScope;
 import org.skep.control.access.Principal;
+import org.skep.control.server.content.ContentKind;
+import org.skep.protocol.Config;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
+import org.skep.protocol.Secret;
 import org.skep.protocol.Service;
 import org.skep.protocol.Volume;
 import org.skep.store.Kind;
@@ -24,6 +27,10 @@ public record OperatorTransaction(Transaction tx, Principal caller, StackScope s
         HostAccessPolicy policy = new HostAccessPolicy(tx, scope);
         if (object instanceof Service service) {
             policy.checkService(caller, Service.getDefaultInstance(), service);
+        } else if (object instanceof Secret secret) {
+            policy.checkContent(caller, ContentKind.SECRET, secret);
+        } else if (object instanceof Config config) {
+            policy.checkContent(caller, ContentKind.CONFIG, config);
         } else if (object instanceof Volume volume && policy.restrictsOperators()) {
             HostAccessPolicy.checkVolume(
                     caller, Names.of(volume), volume.getSpec().getDriver());
@@ -41,7 +48,10 @@ public record OperatorTransaction(Transaction tx, Principal caller, StackScope s
     public void update(Message object) {
         HostAccessPolicy policy = new HostAccessPolicy(tx, scope);
         if (object instanceof Service service) {
-            tx.services().get(service.getId()).ifPresent(before -> policy.checkService(caller, before, service));
+            tx.services().get(service.getId()).ifPresent(before -> {
+                policy.checkService(caller, before, service);
+                policy.checkRollbackTarget(caller, before, service);
+            });
         } else if (object instanceof Volume volume
                 && !tx.volumes().get(volume.getId()).equals(Optional.of(volume))) {
             policy.checkVolumeUse(caller, Names.of(volume));

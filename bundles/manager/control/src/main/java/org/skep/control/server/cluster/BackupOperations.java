@@ -1,52 +1,31 @@
 package org.skep.control.server.cluster;
 
-import com.google.protobuf.Message;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
-import org.skep.api.network.PredefinedNetworks;
 import org.skep.api.swarm.RestoreOptOut;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.FeatureLevelCheck;
-import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
-import org.skep.control.server.content.ContentKind;
-import org.skep.control.server.content.ContentReader;
-import org.skep.control.server.content.StoredContent;
-import org.skep.control.server.network.NetworkOperations;
-import org.skep.control.server.network.RoutingMeshValidator;
-import org.skep.control.server.service.PlacementStrategyRegistry;
-import org.skep.control.server.service.ServiceWriter;
-import org.skep.control.server.stack.DryRunAbort;
-import org.skep.control.server.stack.StackDeployment;
 import org.skep.control.server.stack.StackMembers;
 import org.skep.control.server.stack.StackOperations;
-import org.skep.control.server.stack.StackRestoreWriter;
-import org.skep.control.server.volume.VolumeMountValidator;
-import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Cluster;
-import org.skep.protocol.Names;
-import org.skep.protocol.Network;
-import org.skep.protocol.Service;
-import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.Volume;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.ObjectList;
 import org.skep.protocol.control.RestoreObjectsRequest;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.extension.PluginResources;
-import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
+import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
 import org.skep.store.Revisions;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.backup.Inventory;
@@ -56,22 +35,12 @@ import org.skep.store.backup.Inventory;
 public final class BackupOperations implements ControlMethods {
 
     private final ManagerStore store;
-    private final NetworkOperations networks;
-    private final VolumeOperations volumes;
-    private final ServiceWriter serviceWriter;
+    private final StackOperations stacks;
 
     @Activate
-    public BackupOperations(
-            @Reference ManagerStore store,
-            @Reference NetworkOperations networks,
-            @Reference VolumeOperations volumes,
-            @Reference PlacementStrategyRegistry strategies,
-            @Reference ManagerDriverRegistry drivers) {
+    public BackupOperations(@Reference ManagerStore store, @Reference StackOperations stacks) {
         this.store = store;
-        this.networks = networks;
-        this.volumes = volumes;
-        this.serviceWriter = new ServiceWriter(
-                strategies, new RoutingMeshValidator(drivers), new VolumeMountValidator(drivers), Clock.systemUTC());
+        this.stacks = stacks;
     }
 
     @Override
@@ -93,55 +62,13 @@ public final class BackupOperations implements ControlMethods {
                     "restore it on a node that is not in a swarm; that node becomes the first manager");
         }
         View backup = Inventory.view(request.getObjectsList());
-        StackMembers selected = new StackMembers(request.getStack(), backup);
-        List<Network> backupNetworks = backup.networks().all().stream()
-                .filter(network -> !network.getPendingDelete() && !isBuiltIn(network))
-                .filter(network -> selected.includes(network.getSpec().getAnnotations()))
-                .map(network -> networks.prepare(network.getSpec()))
-                .toList();
-        List<Volume> backupVolumes = backup.volumes().all().stream()
-                .filter(volume -> !volume.getPendingDelete())
-                .filter(volume -> selected.includes(volume.getSpec().getAnnotations()))
-                .map(volume -> volumes.prepare(volume.getSpec()))
-                .toList();
-        return DryRunAbort.update(
-                store,
-                request.getDryRun(),
-                tx -> restoreObjects(tx, selected, backupNetworks, backupVolumes, request.getBy()));
-    }
-
-    /** Whether every swarm creates the network automatically. */
-    private static boolean isBuiltIn(Network network) {
-        return network.getSpec().getIngress()
-                || network.getSpec().getAnnotations().getLabelsMap().containsKey(PredefinedNetworks.LABEL);
-    }
-
-    private List<StackChange> restoreObjects(
-            Transaction tx,
-            StackMembers selected,
-            List<Network> backupNetworks,
-            List<Volume> backupVolumes,
-            Requester by) {
-        View backup = selected.view();
-        StackDeployment deployment = new StackDeployment(selected.stack(), tx, serviceWriter, by);
-        backupNetworks.forEach(deployment::deployNetwork);
-        backupVolumes.forEach(deployment::restoreVolume);
-        ContentKind.ALL.forEach(kind -> restoreContents(kind, selected, deployment));
-        List<ServiceSpec> services = backup.services().all().stream()
-                .filter(service -> !service.getPendingDelete())
-                .map(Service::getSpec)
-                .filter(spec -> selected.includes(spec.getAnnotations()))
-                .map(spec -> withReferencesByName(spec, backup))
-                .toList();
-        if (!selected.stack().equals(StackMembers.ANY_STACK)) {
-            new StackRestoreWriter(selected, tx, deployment)
-                    .write(services, by, serviceWriter.clock().instant());
-            return deployment.changes();
-        }
-        deployment.deployServices(services);
-        missingStackRevisions(tx, backup).forEach(tx::create);
-        return Stream.concat(deployment.changes().stream(), restoreResources(tx, backup).stream())
-                .toList();
+        String stack = request.getStack();
+        return stacks.restore(new StackMembers(stack, backup), request.getBy(), request.getDryRun(), tx -> {
+            if (stack.equals(StackMembers.ANY_STACK)) {
+                missingStackRevisions(tx, backup).forEach(tx::create);
+            }
+            return restoreResources(tx, backup);
+        });
     }
 
     /** Creates only missing resources, because an older value could make a plug-in repeat an action. */
@@ -167,37 +94,29 @@ public final class BackupOperations implements ControlMethods {
         return changes;
     }
 
-    private static <T extends Message> void restoreContents(
-            ContentKind<T> kind, StackMembers selected, StackDeployment deployment) {
-        ContentReader<T> reader = new ContentReader<>(kind, selected.view());
-        for (StoredContent first : reader.firstVersions().all()) {
-            if (selected.includes(first.annotations())) {
-                StoredContent newest = reader.newest(first);
-                deployment.deployContent(kind, first.annotations(), newest.data(), newest.templating());
-            }
-        }
-    }
-
-    /**
-     * Replaces references by ID with references by name, because objects that were recreated since the backup have
-     * different IDs.
-     */
-    private static ServiceSpec withReferencesByName(ServiceSpec spec, View backup) {
-        ServiceSpec.Builder named = ContentKind.withoutVersionIds(spec).toBuilder();
-        named.getTaskBuilder().getNetworksBuilderList().forEach(network -> backup.networks()
-                .get(network.getTarget())
-                .map(Names::of)
-                .ifPresent(network::setTarget));
-        return named.build();
-    }
-
     /** Returns the backup's revisions of the stacks that have no revisions in the current state. */
     private static List<Revision> missingStackRevisions(View current, View backup) {
         return backup.revisions().all().stream()
                 .filter(Revision::hasStack)
                 .filter(revision -> Revisions.of(current, historyId(revision)).isEmpty())
                 .map(Revisions::restored)
+                .map(revision -> withoutUnfinishedRelease(revision, backup))
                 .toList();
+    }
+
+    /** The restored services have the specifications of their old tasks, so the release must not succeed. */
+    private static Revision withoutUnfinishedRelease(Revision revision, View backup) {
+        boolean unfinished = revision.getRelease().getResult() == StackRelease.Result.IN_PROGRESS
+                && revision.getRelease().getChangedServicesList().stream()
+                        .flatMap(name -> backup.services().named(name).stream())
+                        .anyMatch(SpecsInUse::isUnfinished);
+        Revision.Builder ended = revision.toBuilder();
+        if (unfinished) {
+            ended.getReleaseBuilder()
+                    .setResult(StackRelease.Result.FAILED)
+                    .setReason("the release had not finished in the restored backup");
+        }
+        return ended.build();
     }
 
     private static String historyId(Revision revision) {

@@ -108,20 +108,35 @@ public record ContentKind<T extends Message>(
 
     public static final List<ContentKind<?>> ALL = List.of(SECRET, CONFIG);
 
+    public List<ContentReference> references(ServiceSpec service) {
+        return references.apply(service.getTask().getContainer());
+    }
+
+    /** @param versionId chooses the version of each reference; an empty ID stands for the newest version */
+    public ServiceSpec withVersions(ServiceSpec service, Function<ContentReference, String> versionId) {
+        List<ContentReference> changed = references(service).stream()
+                .map(reference -> reference.withVersion(versionId.apply(reference), reference.name()))
+                .toList();
+        if (changed.equals(references(service))) {
+            return service;
+        }
+        ServiceSpec.Builder spec = service.toBuilder();
+        spec.getTaskBuilder()
+                .setContainer(withReferences.apply(service.getTask().getContainer(), changed));
+        return spec.build();
+    }
+
+    /** Like {@link #withVersions}, for secrets and configs. */
+    public static ServiceSpec withAllVersions(
+            ServiceSpec service, BiFunction<ContentKind<?>, ContentReference, String> versionId) {
+        return CONFIG.withVersions(
+                SECRET.withVersions(service, secret -> versionId.apply(SECRET, secret)),
+                config -> versionId.apply(CONFIG, config));
+    }
+
     /** Returns the specification with secrets and configs referenced by name only. */
     public static ServiceSpec withoutVersionIds(ServiceSpec service) {
-        ContainerSpec container = service.getTask().getContainer();
-        for (ContentKind<?> kind : ALL) {
-            container = kind.withReferences()
-                    .apply(
-                            container,
-                            kind.references().apply(container).stream()
-                                    .map(reference -> reference.withVersion("", reference.name()))
-                                    .toList());
-        }
-        ServiceSpec.Builder named = service.toBuilder();
-        named.getTaskBuilder().setContainer(container);
-        return named.build();
+        return withAllVersions(service, (kind, reference) -> "");
     }
 
     private static Secret secret(StoredContent content) {

@@ -5,12 +5,16 @@ import com.google.protobuf.Message;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.control.Content;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /**
@@ -78,16 +82,10 @@ public record ContentReader<T extends Message>(ContentKind<T> kind, View view) {
                 .build();
     }
 
-    public List<String> servicesUsing(StoredContent version) {
-        return servicesUsing(versionId -> versionId.equals(version.id()));
-    }
-
-    /** Returns the names of the services that use a version with a matching ID. */
-    public List<String> servicesUsing(Predicate<String> versionId) {
+    private List<String> servicesUsing(StoredContent version) {
         return view.services().all().stream()
-                .filter(service -> Stream.of(service.getSpec(), service.getRetainedSpec())
-                        .flatMap(spec -> referencedVersionIds(spec.getTask()))
-                        .anyMatch(versionId))
+                .filter(service ->
+                        referencesInUse(service).map(ContentReference::id).anyMatch(version.id()::equals))
                 .map(Names::of)
                 .sorted()
                 .toList();
@@ -99,5 +97,29 @@ public record ContentReader<T extends Message>(ContentKind<T> kind, View view) {
 
     public FirstVersionTable<T> firstVersions() {
         return new FirstVersionTable<>(kind, kind.table().apply(view));
+    }
+
+    /** Whether the specification refers to any version of the named secret or config. */
+    public boolean isUsedBy(ServiceSpec spec, String name) {
+        return kind.references(spec).stream()
+                .anyMatch(reference -> reference.name().equals(name));
+    }
+
+    /** Whether the version exists, and has the newest content. A rollback adds a version with earlier content. */
+    public boolean isUpToDate(String versionId) {
+        return version(versionId)
+                .filter(version -> version.hasContentOf(newest(find(StoredContent.firstVersionId(versionId)))))
+                .isPresent();
+    }
+
+    /** Includes the old tasks of a waiting update, which keep their files until they restart. */
+    public Stream<ContentReference> referencesInUse(Service service) {
+        Stream<TaskSpec> oldTasks = SpecsInUse.keepsOldTasks(service)
+                ? view.tasks().ofService(service.getId()).stream()
+                        .filter(task -> task.getDesiredState() == TaskState.RUNNING)
+                        .map(Task::getSpec)
+                : Stream.empty();
+        return Stream.concat(SpecsInUse.required(service).map(ServiceSpec::getTask), oldTasks)
+                .flatMap(task -> kind.references().apply(task.getContainer()).stream());
     }
 }

@@ -56,6 +56,7 @@ public final class ContentReferenceResolver {
         }
         Set<String> previousVersionIds = contents.kind().references().apply(before).stream()
                 .map(ContentReference::id)
+                .filter(id -> !id.isEmpty())
                 .collect(Collectors.toSet());
         return contents.kind()
                 .withReferences()

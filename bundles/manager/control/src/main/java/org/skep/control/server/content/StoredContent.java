@@ -78,7 +78,7 @@ public record StoredContent(
     }
 
     /** Returns this first version with the data, version number and update time of the newest version. */
-    StoredContent mergedWith(StoredContent newest) {
+    public StoredContent mergedWith(StoredContent newest) {
         return new StoredContent(
                 id,
                 meta.toBuilder().setUpdatedAt(newest.meta.getUpdatedAt()).build(),
@@ -90,5 +90,9 @@ public record StoredContent(
                         .setRollbackTo(newest.version.getRollbackTo())
                         .build(),
                 internal);
+    }
+
+    public boolean hasContentOf(StoredContent other) {
+        return data.equals(other.data) && templating.equals(other.templating);
     }
 }

@@ -6,11 +6,13 @@ import org.skep.control.server.InUseCheck;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
+import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskPorts;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Finds the services, tasks and standalone containers that use a network. */
@@ -19,7 +21,7 @@ public record NetworkUsage(Network network, View view) {
     /** Returns the names of the attached services. */
     public List<String> services() {
         return view.services().all().stream()
-                .filter(service -> isUsedBy(service.getSpec()) || isUsedBy(service.getRetainedSpec()))
+                .filter(service -> isUsedBy(service.getSpec()))
                 .map(service -> service.getSpec().getAnnotations().getName())
                 .sorted()
                 .toList();
@@ -31,7 +33,8 @@ public record NetworkUsage(Network network, View view) {
                     || TaskPorts.any(service.getAnnotations());
         }
         return service.getTask().getNetworksList().stream()
-                .anyMatch(attachment -> attachment.getTarget().equals(network.getId()));
+                .map(NetworkAttachmentConfig::getTarget)
+                .anyMatch(target -> target.equals(network.getId()) || target.equals(Names.of(network)));
     }
 
     /** Returns the names of the tasks that may still be attached. */
@@ -66,7 +69,7 @@ public record NetworkUsage(Network network, View view) {
     }
 
     boolean isUnused() {
-        return services().isEmpty()
+        return view.services().all().stream().flatMap(SpecsInUse::required).noneMatch(this::isUsedBy)
                 && tasks(task -> true).isEmpty()
                 && containers().isEmpty();
     }

@@ -3,6 +3,8 @@ package org.skep.control.server.secret;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.skep.api.SkepException;
 import org.skep.control.server.ManagerStore;
@@ -10,6 +12,7 @@ import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentValidator;
 import org.skep.control.server.content.StoredContent;
+import org.skep.control.server.service.PluginSecrets;
 import org.skep.control.server.validation.SpecLimits;
 import org.skep.control.support.ControlErrors;
 import org.skep.protocol.Config;
@@ -21,12 +24,17 @@ import org.skep.protocol.control.ContentUpdate;
 import org.skep.protocol.control.RelabelRequest;
 import org.skep.protocol.control.UpdateContentRequest;
 import org.skep.rpc.ProposedId;
+import org.skep.store.SpecsInUse;
 
 /** Implements the operations that secrets and configs share. */
 public record ContentOperations<T extends Message, S>(
-        ContentKind<T> kind, Function<S, T> fromSpec, ManagerStore store) {
+        ContentKind<T> kind, Function<S, T> fromSpec, ManagerStore store, Optional<PluginSecrets> plugins) {
 
     public static ContentOperations<Secret, SecretSpec> secrets(ManagerStore store) {
+        return secrets(store, Optional.empty());
+    }
+
+    static ContentOperations<Secret, SecretSpec> secrets(ManagerStore store, Optional<PluginSecrets> plugins) {
         return new ContentOperations<>(
                 ContentKind.SECRET,
                 spec -> {
@@ -35,12 +43,13 @@ public record ContentOperations<T extends Message, S>(
                     }
                     return Secret.newBuilder().setSpec(spec).build();
                 },
-                store);
+                store,
+                plugins);
     }
 
     public static ContentOperations<Config, ConfigSpec> configs(ManagerStore store) {
         return new ContentOperations<>(
-                ContentKind.CONFIG, spec -> Config.newBuilder().setSpec(spec).build(), store);
+                ContentKind.CONFIG, spec -> Config.newBuilder().setSpec(spec).build(), store, Optional.empty());
     }
 
     public List<T> list() {
@@ -72,6 +81,15 @@ public record ContentOperations<T extends Message, S>(
     }
 
     public ContentUpdate update(UpdateContentRequest request) {
+        plugins.ifPresent(secrets -> {
+            store.requireLeader();
+            ContentReader<T> contents = contents();
+            StoredContent first = contents.find(request.getId());
+            ByteString data = request.hasRollbackTo()
+                    ? target(contents, first, request.getRollbackTo()).data()
+                    : request.getData();
+            secrets.checkContent(store.localView(), Map.of(first.name(), data));
+        });
         return store.update(tx -> {
             ContentWriter<T> writer = new ContentWriter<>(kind, tx);
             StoredContent firstVersion = writer.contents().find(request.getId());
@@ -88,7 +106,8 @@ public record ContentOperations<T extends Message, S>(
                 ContentValidator.checkData(kind, firstVersion.name(), request.getData(), newest.templating());
                 next = writer.update(firstVersion, newest.withData(request.getData()), /* rollbackTo= */ 0);
             }
-            List<String> updatedServiceIds = writer.updateServices(firstVersion, next, request.getBy());
+            List<String> updatedServiceIds =
+                    writer.updateServices(firstVersion, request.getBy(), all -> true, all -> true);
             writer.pruneVersions(firstVersion);
             return ContentUpdate.newBuilder()
                     .setNumber(next.number())
@@ -144,6 +163,10 @@ public record ContentOperations<T extends Message, S>(
     }
 
     public void remove(String reference) {
+        plugins.ifPresent(secrets -> {
+            store.requireLeader();
+            secrets.checkUnused(List.of(contents().find(reference).name()), SpecsInUse.required(store.localView()));
+        });
         store.update(tx -> {
             ContentWriter<T> writer = new ContentWriter<>(kind, tx);
             writer.remove(writer.contents().find(reference));

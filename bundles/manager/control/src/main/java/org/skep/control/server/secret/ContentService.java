@@ -1,6 +1,7 @@
 package org.skep.control.server.secret;
 
 import com.google.protobuf.Message;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -8,6 +9,7 @@ import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.content.ContentMethods;
+import org.skep.control.server.service.ServiceExtensions;
 import org.skep.protocol.control.ContentList;
 
 /** Serves the Control API calls for secrets and configs. */
@@ -15,15 +17,17 @@ import org.skep.protocol.control.ContentList;
 public final class ContentService implements ControlMethods {
 
     private final ManagerStore store;
+    private final ServiceExtensions extensions;
 
     @Activate
-    public ContentService(@Reference ManagerStore store) {
+    public ContentService(@Reference ManagerStore store, @Reference ServiceExtensions extensions) {
+        this.extensions = extensions;
         this.store = store;
     }
 
     @Override
     public void register(MethodBindings api) {
-        register(api, ContentMethods.SECRETS, ContentOperations.secrets(store));
+        register(api, ContentMethods.SECRETS, ContentOperations.secrets(store, Optional.of(extensions.secrets())));
         register(api, ContentMethods.CONFIGS, ContentOperations.configs(store));
     }
 

@@ -8,28 +8,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
-import org.skep.control.server.content.ContentReference;
 import org.skep.control.server.content.ContentValidator;
 import org.skep.control.server.content.StoredContent;
+import org.skep.control.server.service.RollbackTarget;
 import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.service.UpdateHoldWriter;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.protocol.Annotations;
-import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ContentVersion;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Meta;
+import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.revision.Requester;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 
 /** Creates, updates and removes secrets or configs within one transaction. */
@@ -76,7 +77,7 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
      */
     public StoredContent update(StoredContent first, StoredContent content, long rollbackTo) {
         StoredContent newest = contents().newest(first);
-        if (content.data().equals(newest.data()) && content.templating().equals(newest.templating())) {
+        if (content.hasContentOf(newest)) {
             return newest;
         }
         StoredContent next = newest.nextVersion(first, content, rollbackTo);
@@ -85,15 +86,25 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
     }
 
     /**
-     * Updates every service that uses an older version to the newest version.
+     * Gives the newest version to the selected services that have other content.
      *
+     * @param independent selects the services for which the new version is not part of their unfinished update
      * @return the IDs of the services whose tasks are replaced; a job gets the version at its next execution
      */
-    public List<String> updateServices(StoredContent first, StoredContent newest, Requester by) {
+    public List<String> updateServices(
+            StoredContent first, Requester by, Predicate<Service> selected, Predicate<Service> independent) {
+        String newest = contents().newest(first).id();
+        UnaryOperator<ServiceSpec> change = spec -> kind.withVersions(
+                spec,
+                use -> StoredContent.firstVersionId(use.id()).equals(first.id())
+                                && !contents().isUpToDate(use.id())
+                        ? newest
+                        : use.id());
         List<String> rollingServiceIds = new ArrayList<>();
         List<Service> replaced = new ArrayList<>();
-        for (Service service : List.copyOf(tx.services().all())) {
-            ServiceSpec spec = withVersion(newest.id(), first, service.getSpec());
+        for (Service found : tx.services().all().stream().filter(selected).toList()) {
+            Service service = independent.test(found) ? RollbackTarget.changeContent(tx, found, change) : found;
+            ServiceSpec spec = change.apply(service.getSpec());
             if (!spec.equals(service.getSpec())) {
                 ServiceWriter.replace(tx, service, spec, by);
                 replaced.add(service);
@@ -104,22 +115,6 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
         }
         replaced.forEach(new UpdateHoldWriter(tx)::afterUpdate);
         return rollingServiceIds;
-    }
-
-    private ServiceSpec withVersion(String id, StoredContent first, ServiceSpec spec) {
-        ContainerSpec container = spec.getTask().getContainer();
-        List<ContentReference> references = kind.references().apply(container);
-        List<ContentReference> updatedReferences = references.stream()
-                .map(use -> StoredContent.firstVersionId(use.id()).equals(first.id())
-                        ? use.withVersion(id, first.name())
-                        : use)
-                .toList();
-        if (updatedReferences.equals(references)) {
-            return spec;
-        }
-        ServiceSpec.Builder changed = spec.toBuilder();
-        changed.getTaskBuilder().setContainer(kind.withReferences().apply(container, updatedReferences));
-        return changed.build();
     }
 
     /** Deletes old versions that are not in use. */
@@ -141,14 +136,12 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
         }
     }
 
-    /** Returns the version IDs that are used by services, by their previous specifications, or by unfinished tasks. */
+    /** Returns the version IDs that are used by services, by their rollbacks, or by unfinished tasks. */
     private Set<String> usedVersionIds() {
         Set<String> used = new HashSet<>();
-        for (Service service : tx.services().all()) {
-            Stream.of(service.getSpec(), service.getPreviousSpec(), service.getRetainedSpec())
-                    .flatMap(spec -> contents().referencedVersionIds(spec.getTask()))
-                    .forEach(used::add);
-        }
+        SpecsInUse.restorable(tx)
+                .flatMap(spec -> contents().referencedVersionIds(spec.getTask()))
+                .forEach(used::add);
         for (Task task : tx.tasks().all()) {
             if (task.getDesiredState().getNumber() <= TaskState.COMPLETE_VALUE
                     && task.getStatus().getState().getNumber() <= TaskState.RUNNING_VALUE) {
@@ -159,11 +152,17 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
     }
 
     public void remove(StoredContent first) {
-        Predicate<String> isVersionOf = id -> StoredContent.firstVersionId(id).equals(first.id());
-        InUseCheck.check(kind.noun(), first.name(), contents().servicesUsing(isVersionOf), List.of());
-        InUseCheck.checkRollbackTargets(kind.noun(), first.name(), tx, spec -> contents()
-                .referencedVersionIds(spec.getTask())
-                .anyMatch(isVersionOf));
+        Predicate<ServiceSpec> uses = spec -> contents().isUsedBy(spec, first.name());
+        InUseCheck.check(
+                kind.noun(),
+                first.name(),
+                "service",
+                tx.services().all().stream()
+                        .filter(service -> uses.test(service.getSpec()))
+                        .map(Names::of)
+                        .sorted()
+                        .toList());
+        InUseCheck.checkRollbackTargets(kind.noun(), first.name(), tx, uses);
         contents().versions(first).forEach(version -> tx.delete(kind.kind(), version.id()));
         tx.delete(kind.kind(), first.id());
     }

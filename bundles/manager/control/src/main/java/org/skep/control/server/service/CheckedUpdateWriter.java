@@ -21,15 +21,6 @@ public final class CheckedUpdateWriter {
         boolean newTasks = !changed.getSpecVersion().equals(before.getSpecVersion());
         boolean unpromoted = CheckedUpdates.isUnpromoted(before);
         boolean canaries = CheckedUpdates.canaries(spec) > 0 && (newTasks || unpromoted);
-        // The previous specification is the target of a rollback, so it must be the one that the old tasks run.
-        if (unpromoted) {
-            changed.setPreviousSpec(before.getPreviousSpec()).setPreviousSpecVersion(before.getPreviousSpecVersion());
-            if (!newTasks) {
-                ServiceSpecUpdater.amend(changed, spec);
-            }
-        } else if (canaries && before.hasRetainedSpec()) {
-            changed.setPreviousSpec(before.getRetainedSpec()).setPreviousSpecVersion(before.getRetainedSpecVersion());
-        }
         if (changed.hasUpdateStatus() && CheckedUpdates.isRequested(spec)) {
             boolean differs = ServiceSpecUpdater.tasksDiffer(changed.getPreviousSpec(), spec);
             UpdateChecks checks = UpdateChecks.newBuilder()

@@ -2,7 +2,6 @@ package org.skep.control.server.service;
 
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.skep.api.command.StackScope;
 import org.skep.api.swarm.LimitedChange;
 import org.skep.api.swarm.ServiceDefinition;
@@ -12,13 +11,13 @@ import org.skep.control.server.authz.StackNamespace;
 import org.skep.control.server.authz.StackView;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.UpdateHolds;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Prepares the checks of the plug-in options that a user who is limited to stacks sets. */
 record LimitedOptions(View view, StackScope scope) {
 
-    private static final String LABEL_PREFIX = "skep.";
+    static final String LABEL_PREFIX = "skep.";
 
     /** Rejects a changed option that no running plug-in can check. The plug-in would apply the option later. */
     void checkDeclared(ServiceSpec spec, List<ServiceOption> options) {
@@ -46,11 +45,8 @@ record LimitedOptions(View view, StackScope scope) {
     }
 
     private List<ServiceDefinition> services(boolean own) {
-        return view.services().all().stream()
-                .filter(service ->
-                        scope.includes(Stacks.nameOf(service.getSpec().getAnnotations())) == own)
-                .flatMap(service -> Stream.of(service.getSpec(), UpdateHolds.effectiveSpec(service))
-                        .distinct())
+        return SpecsInUse.required(view)
+                .filter(service -> scope.includes(Stacks.nameOf(service.getAnnotations())) == own)
                 .<ServiceDefinition>map(SpecDefinition::new)
                 .toList();
     }

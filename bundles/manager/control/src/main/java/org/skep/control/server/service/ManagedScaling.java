@@ -1,13 +1,13 @@
 package org.skep.control.server.service;
 
 import org.skep.api.SkepException;
-import org.skep.control.server.InUseCheck;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.protocol.ManagedReplicaCount;
 import org.skep.protocol.Names;
 import org.skep.protocol.ReplicatedService;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 
@@ -35,9 +35,8 @@ public final class ManagedScaling {
         changed.getSpecBuilder().getReplicatedBuilder().setReplicas(replicas);
         ServiceSpec scaled = changed.getSpec();
         checkCount(tx, scaled);
-        if (ServiceSpecUpdater.keepsUpdateRunning(service, scaled)
-                || InUseCheck.automaticRollbackTarget(service).isPresent()) {
-            ServiceSpecUpdater.amend(changed, scaled);
+        if (ServiceSpecUpdater.keepsUpdateRunning(service, scaled) || SpecsInUse.isUnfinished(service)) {
+            RollbackTarget.amend(changed, spec, /* independent= */ true);
         }
         tx.update(changed.build());
     }

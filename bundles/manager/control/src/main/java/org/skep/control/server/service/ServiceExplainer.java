@@ -7,6 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.scheduling.PlacementStrategy;
+import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
 import org.skep.control.status.ServiceState;
 import org.skep.control.status.SlotStatus;
 import org.skep.control.status.UnavailableNodes;
@@ -85,9 +87,24 @@ final class ServiceExplainer {
                 isServing ? Stream.of(ofService(new ServiceEndpointExplainer(view, service).lines())) : Stream.empty();
         Stream<Explanation> capacity =
                 Stream.of(view.capacity()).filter(Capacity::isFull).map(full -> ofService(full.describeFull()));
-        return Stream.of(slots, missingTasks, describeUpdate().map(this::ofService).stream(), endpoints, capacity)
+        return Stream.of(
+                        slots,
+                        missingTasks,
+                        describeUpdate().map(this::ofService).stream(),
+                        describeOldContent().map(this::ofService),
+                        endpoints,
+                        capacity)
                 .flatMap(lines -> lines)
                 .toList();
+    }
+
+    private Stream<String> describeOldContent() {
+        return ContentKind.ALL.stream().flatMap(kind -> new ContentReader<>(kind, view)
+                .referencesInUse(service)
+                .filter(use -> !new ContentReader<>(kind, view).isUpToDate(use.id()))
+                .map(use -> "keeps an old version of " + kind.noun() + " " + use.name() + "; see \"" + kind.noun()
+                        + " history " + use.name() + "\"")
+                .distinct());
     }
 
     private Explanation ofService(String reason) {

@@ -1,5 +1,6 @@
 package org.skep.control.server.service;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -20,9 +21,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.SkepException;
+import org.skep.api.swarm.SecretReferences;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.control.Stacks;
 import org.skep.control.plugin.PluginService;
 import org.skep.control.plugin.PluginServices;
 import org.skep.control.plugin.ServiceOptions;
@@ -34,6 +37,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
 import org.skep.protocol.control.Explanation;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Calls the {@link ServiceExtension}s of this node. Do not call this class inside a store transaction. */
@@ -53,6 +57,8 @@ public final class ServiceExtensions implements ServiceOptions {
     private final Map<PluginService<ServiceExtension>, Supplier<List<ServiceOption>>> declaredOptions =
             new ConcurrentHashMap<>();
 
+    private final PluginSecrets secrets = new PluginSecrets(new PluginServices<>(TIMEOUT));
+
     public ServiceExtensions() {
         this(new PluginServices<>(TIMEOUT));
     }
@@ -69,6 +75,19 @@ public final class ServiceExtensions implements ServiceOptions {
     void unbindExtension(ComponentServiceObjects<ServiceExtension> objects) {
         extensions.unbind(objects);
         declaredOptions.keySet().retainAll(extensions.all());
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindSecretReferences(ComponentServiceObjects<SecretReferences> objects) {
+        secrets.plugins().bind(objects);
+    }
+
+    void unbindSecretReferences(ComponentServiceObjects<SecretReferences> objects) {
+        secrets.plugins().unbind(objects);
+    }
+
+    public PluginSecrets secrets() {
+        return secrets;
     }
 
     @Override
@@ -106,8 +125,13 @@ public final class ServiceExtensions implements ServiceOptions {
      *
      * @param specs the services that one change creates or updates
      * @param removed selects the existing services that the same change removes
+     * @param written the secrets that the same change creates or updates
      */
-    public void validate(ManagerStore store, List<ServiceSpec> specs, Predicate<ServiceSpec> removed) {
+    public void validate(
+            ManagerStore store,
+            List<ServiceSpec> specs,
+            Predicate<ServiceSpec> removed,
+            Map<String, ByteString> written) {
         authorize(store, specs);
         for (PluginService<ServiceExtension> extension : extensions.all()) {
             List<ServiceOption> options = options(extension);
@@ -124,10 +148,27 @@ public final class ServiceExtensions implements ServiceOptions {
             }
         }
         checkReservedPorts(store, specs, removed);
+        store.requireLeader();
+        secrets.checkNewReferences(store.localView(), specs, written);
+        secrets.checkContent(store.localView(), written);
+    }
+
+    /** Like {@link #validate}, but a faulty plug-in must not block the return to an earlier revision. */
+    public void validateRollback(
+            ManagerStore store,
+            List<ServiceSpec> specs,
+            Predicate<ServiceSpec> removed,
+            Map<String, ByteString> written) {
+        authorize(store, specs);
+        checkReservedPorts(store, specs, removed);
+        PluginSecrets.unlessFaulty(() -> {
+            secrets.checkNewReferences(store.localView(), specs, written);
+            return specs;
+        });
     }
 
     /** Lets each extension check the options that a user who is limited to stacks sets. Also applies to rollbacks. */
-    public void authorize(ManagerStore store, List<ServiceSpec> specs) {
+    private void authorize(ManagerStore store, List<ServiceSpec> specs) {
         if (CallAuthorization.current().isEmpty()
                 || !ManagerStore.callerScope(store.localView()).isLimited()) {
             return;
@@ -154,7 +195,7 @@ public final class ServiceExtensions implements ServiceOptions {
      * Rejects newly published ports that an extension has reserved. A faulty plug-in cannot make this check fail, so
      * the check also applies to rollbacks.
      */
-    public void checkReservedPorts(ManagerStore store, List<ServiceSpec> specs, Predicate<ServiceSpec> removed) {
+    private void checkReservedPorts(ManagerStore store, List<ServiceSpec> specs, Predicate<ServiceSpec> removed) {
         if (specs.stream().allMatch(spec -> spec.getEndpoint().getPortsCount() == 0)) {
             return;
         }
@@ -293,8 +334,16 @@ public final class ServiceExtensions implements ServiceOptions {
     private static List<ServiceDefinition> afterChange(
             List<ServiceSpec> specs, Predicate<ServiceSpec> removed, View view) {
         Set<String> replaced = specs.stream().map(ServiceExtensions::name).collect(Collectors.toSet());
-        Stream<ServiceSpec> unchanged = view.services().all().stream()
-                .map(Service::getSpec)
+        Set<String> stacks =
+                specs.stream().map(spec -> Stacks.nameOf(spec.getAnnotations())).collect(Collectors.toSet());
+        Stream<ServiceSpec> unchanged = Stream.concat(
+                        view.services().all().stream().map(Service::getSpec),
+                        // Old revisions keep their addresses, except that an address can move within a stack.
+                        SpecsInUse.required(view)
+                                .filter(old ->
+                                        Stacks.nameOf(old.getAnnotations()).isEmpty()
+                                                || !stacks.contains(Stacks.nameOf(old.getAnnotations()))))
+                .distinct()
                 .filter(other -> !replaced.contains(name(other)) && !removed.test(other));
         return Stream.concat(unchanged, specs.stream())
                 .<ServiceDefinition>map(SpecDefinition::new)

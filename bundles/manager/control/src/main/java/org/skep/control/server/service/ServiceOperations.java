@@ -3,6 +3,7 @@ package org.skep.control.server.service;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -15,9 +16,7 @@ import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.RandomNames;
-import org.skep.control.server.network.RoutingMeshValidator;
 import org.skep.control.server.validation.ServiceValidator;
-import org.skep.control.server.volume.VolumeMountValidator;
 import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
@@ -128,7 +127,7 @@ public final class ServiceOperations implements ControlMethods {
         String id = ProposedId.orRandom();
         ServiceValidator.check(named ? spec : withName(spec, "unnamed"));
         // The placeholder is not a valid name, so no existing service has the same name.
-        extensions.validate(store, List.of(named ? spec : withName(spec, "(unnamed)")), other -> false);
+        extensions.validate(store, List.of(named ? spec : withName(spec, "(unnamed)")), other -> false, Map.of());
         ServiceSpec withPorts = extensions.withTaskPorts(store, spec);
         return readBack(store.update(tx -> {
             ServiceSpec complete = named
@@ -148,7 +147,7 @@ public final class ServiceOperations implements ControlMethods {
 
     public Service update(String id, long version, ServiceSpec requested, Requester by) {
         ServiceValidator.check(requested);
-        extensions.validate(store, List.of(requested), other -> false);
+        extensions.validate(store, List.of(requested), other -> false, Map.of());
         ServiceSpec spec = extensions.withTaskPorts(store, requested);
         return readBack(store.update(tx -> {
             Service service = getAtVersion(tx, id, version);
@@ -179,10 +178,7 @@ public final class ServiceOperations implements ControlMethods {
                 .filter(service -> service.getMeta().getVersion().getIndex() == version)
                 .map(service -> target(view, service, revision).getSpec())
                 .map(List::of)
-                .ifPresent(specs -> {
-                    extensions.authorize(store, specs);
-                    extensions.checkReservedPorts(store, specs, other -> false);
-                });
+                .ifPresent(specs -> extensions.validateRollback(store, specs, other -> false, Map.of()));
         return readBack(store.update(tx -> {
             Service service = getAtVersion(tx, id, version);
             Revision target = target(tx, service, revision);

@@ -7,6 +7,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
 import org.skep.protocol.UpdateStatus.UpdateState;
+import org.skep.store.View;
 
 /**
  * Replaces a service's specification and keeps the previous specification for a rollback. The {@code resting} field of
@@ -18,8 +19,8 @@ public final class ServiceSpecUpdater {
 
     private ServiceSpecUpdater() {}
 
-    static void apply(Service.Builder changed, ServiceSpec next, Service before) {
-        changed.setSpec(next).setPreviousSpec(before.getSpec()).setPreviousSpecVersion(before.getSpecVersion());
+    static void apply(View view, Service.Builder changed, ServiceSpec next, Service before) {
+        RollbackTarget.set(changed.setSpec(next), RollbackTarget.serving(view, before));
         ManagedScaling.recordChange(changed, before, next);
         if (tasksDiffer(before.getSpec(), next)) {
             changed.setSpecVersion(before.getMeta().getVersion());
@@ -49,17 +50,6 @@ public final class ServiceSpecUpdater {
         return IN_PROGRESS.contains(service.getUpdateStatus().getState())
                 && !next.getReplicated().getResting()
                 && !tasksDiffer(service.getSpec(), next);
-    }
-
-    /**
-     * Applies a change such as scaling without restarting the update in progress. The previous specification remains
-     * the rollback target, but gets the new replica count.
-     */
-    static void amend(Service.Builder changed, ServiceSpec next) {
-        changed.setSpec(next);
-        if (changed.hasPreviousSpec() && next.hasReplicated()) {
-            changed.getPreviousSpecBuilder().setReplicated(next.getReplicated());
-        }
     }
 
     /** Whether the tasks must be replaced. The specification version changes only in that case. */

@@ -1,10 +1,10 @@
 package org.skep.control.server.service;
 
-import org.skep.control.server.ManagerDriverRegistry;
 import com.google.protobuf.Timestamp;
 import java.time.Clock;
 import java.time.Instant;
 import org.skep.control.server.FeatureLevelCheck;
+import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.network.RoutingMeshValidator;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.control.server.volume.VolumeMountValidator;
@@ -26,6 +26,7 @@ import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.store.Kind;
 import org.skep.store.Revisions;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 
@@ -38,7 +39,6 @@ public record ServiceWriter(
     public ServiceWriter(PlacementStrategyRegistry strategies, ManagerDriverRegistry drivers, Clock clock) {
         this(strategies, new RoutingMeshValidator(drivers), new VolumeMountValidator(drivers), clock);
     }
-
 
     /**
      * Validates a specification against the other objects of the swarm.
@@ -82,6 +82,11 @@ public record ServiceWriter(
 
     /** An update without changes resumes a paused update, retries a failed pre-start step, or runs a job again. */
     public Service update(Transaction tx, Service service, ServiceSpec spec, Requester by) {
+        return update(tx, service, spec, by, /* independent= */ true);
+    }
+
+    /** @param independent whether a change that replaces no tasks outlasts the rollback of an unfinished update */
+    public Service update(Transaction tx, Service service, ServiceSpec spec, Requester by, boolean independent) {
         if (ServiceSpecUpdater.onlyImageRenamed(service.getSpec(), spec)) {
             // The client compares image names and would keep sending this update. Store the name without replacing
             // tasks.
@@ -92,13 +97,16 @@ public record ServiceWriter(
         Service.Builder changed = service.toBuilder();
         boolean same = spec.equals(service.getSpec());
         if (ServiceSpecUpdater.keepsUpdateRunning(service, spec)) {
-            ServiceSpecUpdater.amend(changed, spec);
+            RollbackTarget.amend(changed.setSpec(spec), service.getSpec(), independent);
             ManagedScaling.recordChange(changed, service, spec);
         } else {
             if (!same) {
-                ServiceSpecUpdater.apply(changed, spec, service);
+                ServiceSpecUpdater.apply(tx, changed, spec, service);
             }
-            beginUpdate(tx, changed, now());
+            if (SpecsInUse.isUnfinished(service) && !ServiceSpecUpdater.tasksDiffer(service.getSpec(), spec)) {
+                RollbackTarget.amend(changed, service.getSpec(), independent);
+            }
+            beginUpdate(tx, changed, service, now());
             CheckedUpdateWriter.begin(changed, service);
         }
         startNextJobIteration(changed);
@@ -109,8 +117,8 @@ public record ServiceWriter(
     /** Replaces a service's specification. A job is not run again; the change applies to its next execution. */
     public static Service replace(Transaction tx, Service service, ServiceSpec spec, Requester by) {
         Service.Builder changed = service.toBuilder();
-        ServiceSpecUpdater.apply(changed, spec, service);
-        beginUpdate(tx, changed, Times.timestamp(Instant.now()));
+        ServiceSpecUpdater.apply(tx, changed, spec, service);
+        beginUpdate(tx, changed, service, Times.timestamp(Instant.now()));
         CheckedUpdateWriter.begin(changed, service);
         if (changed.hasJobStatus() && !OnDemandJobs.isOnDemand(spec)) {
             changed.getJobStatusBuilder().clearRuns();
@@ -123,19 +131,25 @@ public record ServiceWriter(
      * Sets the update status in the same transaction, so that a watcher cannot mistake a pending update for a finished
      * one.
      */
-    private static void beginUpdate(Transaction tx, Service.Builder changed, Timestamp now) {
+    private static void beginUpdate(Transaction tx, Service.Builder changed, Service before, Timestamp now) {
         PreStartSteps.retry(changed);
         Service service = changed.clearUpdateStatus().build();
         // Jobs and stopped ("resting") services have no rolling updates.
         boolean hasRollingUpdates = !ServiceValidator.isJob(service.getSpec())
                 && !service.getSpec().getReplicated().getResting();
+        // A paused update stays unfinished, even if the update has stopped all old tasks.
+        boolean retried = SpecsInUse.isUnfinished(before)
+                && before.getUpdateStatus().getState() == UpdateStatus.UpdateState.PAUSED
+                && before.getSpecVersion().equals(service.getSpecVersion());
         if (hasRollingUpdates
-                && tx.tasks().ofService(service.getId()).stream()
-                        .filter(task -> task.getDesiredState().getNumber() <= TaskState.RUNNING_VALUE)
-                        .anyMatch(task -> Outdated.test(task, service, tx.nodes()::get))) {
+                && (retried
+                        || tx.tasks().ofService(service.getId()).stream()
+                                .filter(task -> task.getDesiredState().getNumber() <= TaskState.RUNNING_VALUE)
+                                .anyMatch(task -> Outdated.test(task, service, tx.nodes()::get)))) {
             changed.setUpdateStatus(UpdateStatus.newBuilder()
                     .setState(UpdateStatus.UpdateState.UPDATING)
                     .setStartedAt(now)
+                    .setRetried(retried)
                     .setMessage("update in progress"));
         }
     }
@@ -151,7 +165,7 @@ public record ServiceWriter(
                     .setStartedAt(now())
                     .setMessage("manually requested rollback"));
         }
-        ServiceSpecUpdater.apply(changed, ManagedScaling.keep(tx, service, spec), service);
+        ServiceSpecUpdater.apply(tx, changed, ManagedScaling.keep(tx, service, spec), service);
         PreStartSteps.retry(changed);
         PreStartSteps.skipIfCompleted(changed);
         startNextJobIteration(changed);

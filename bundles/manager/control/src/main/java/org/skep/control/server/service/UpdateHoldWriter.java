@@ -17,7 +17,6 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateHolds;
-import org.skep.protocol.Version;
 import org.skep.store.Transaction;
 
 /**
@@ -26,8 +25,6 @@ import org.skep.store.Transaction;
  * several services repeats the call after the last change.
  */
 public record UpdateHoldWriter(Transaction tx) {
-
-    private record VersionedSpec(ServiceSpec spec, Version version) {}
 
     /** Handles an update of an existing service, and returns the stored service. */
     public Service afterUpdate(Service before) {
@@ -117,18 +114,18 @@ public record UpdateHoldWriter(Transaction tx) {
 
     private static boolean isSpecInEffect(Service service, ServiceSpec spec) {
         return specInEffect(service)
-                .filter(effective -> !differ(effective.spec(), spec))
+                .filter(effective -> !differ(effective, spec))
                 .isPresent();
     }
 
     /** Returns empty if no specification of the service has taken effect yet. */
-    private static Optional<VersionedSpec> specInEffect(Service service) {
+    private static Optional<ServiceSpec> specInEffect(Service service) {
         if (service.hasRetainedSpec()) {
-            return Optional.of(new VersionedSpec(service.getRetainedSpec(), service.getRetainedSpecVersion()));
+            return Optional.of(service.getRetainedSpec());
         }
         return service.getId().isEmpty() || UpdateHolds.keepsPreviousRevision(service)
                 ? Optional.empty()
-                : Optional.of(new VersionedSpec(service.getSpec(), service.getSpecVersion()));
+                : Optional.of(service.getSpec());
     }
 
     private Service store(Service before, Service service, List<AwaitedSteps> awaited) {
@@ -137,10 +134,11 @@ public record UpdateHoldWriter(Transaction tx) {
             return service;
         }
         Service.Builder changed = service.toBuilder().clearHeldBy().addAllHeldBy(awaited);
-        specInEffect(before).ifPresent(previous -> {
-            changed.setRetainedSpec(previous.spec());
-            changed.setRetainedSpecVersion(previous.version());
-        });
+        if (!service.hasRetainedSpec()
+                && service.hasPreviousSpec()
+                && specInEffect(before).isPresent()) {
+            changed.setRetainedSpec(service.getPreviousSpec()).setRetainedSpecVersion(service.getPreviousSpecVersion());
+        }
         tx.update(UpdateHolds.withoutUnusedRetainedSpec(changed.build()));
         return stored(service.getId());
     }

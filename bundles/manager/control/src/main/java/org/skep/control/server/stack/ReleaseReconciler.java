@@ -14,12 +14,14 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.support.ControlErrors;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Revisions;
 import org.skep.store.Store;
+import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.Loop;
 import org.skep.store.loop.Loops;
@@ -117,22 +119,25 @@ public final class ReleaseReconciler implements Reconciler {
 
     private void finish(Revision revision, ReleaseTracker.Verdict verdict) throws InterruptedException {
         String stack = Revisions.stackOf(revision);
-        List<Revision> history = Revisions.of(store.view(), Revisions.ofStack(stack));
-        Optional<Revision> target = ReleaseWriter.previous(history);
+        Optional<Revision> target = ReleaseHistory.find(store.view(), stack).flatMap(ReleaseHistory::previous);
         String reason = verdict.reason();
         if (verdict.result() == StackRelease.Result.FAILED
                 && revision.getStack().getRollbackOnFailure()
                 && target.isPresent()) {
             try {
-                stacks.restore(
-                        target.get(),
-                        Revisions.SWARM,
-                        /* dryRun= */ false,
-                        tx -> {
-                            ReleaseWriter releases = new ReleaseWriter(stack, tx, timers.now());
-                            releases.requireInProgress(revision);
-                            releases.end(revision, StackRelease.Result.ROLLED_BACK, verdict.reason());
-                        });
+                ReleaseUser.rollBackAs(
+                        revision,
+                        store.view(),
+                        () -> stacks.rollback(
+                                stack,
+                                0,
+                                Revisions.SWARM,
+                                /* dryRun= */ false,
+                                tx -> {
+                                    if (!end(tx, revision, StackRelease.Result.ROLLED_BACK, verdict.reason())) {
+                                        throw ControlErrors.outOfSequence("stack", stack);
+                                    }
+                                }));
                 LOG.warn(
                         "Rolled back stack {} to revision {}: {}",
                         stack,
@@ -140,6 +145,10 @@ public final class ReleaseReconciler implements Reconciler {
                         reason);
                 return;
             } catch (SkepException e) {
+                if (e.code().equals(ErrorCodes.OUT_OF_SEQUENCE)) {
+                    // The stack has changed meanwhile. The next poll decides again.
+                    return;
+                }
                 if (Set.of(ErrorCodes.NO_LEADER, ErrorCodes.OUTCOME_UNKNOWN, ErrorCodes.INTERRUPTED)
                         .contains(e.code())) {
                     throw e;
@@ -147,17 +156,17 @@ public final class ReleaseReconciler implements Reconciler {
                 reason += "; the rollback failed: " + e.getMessage();
             }
         }
-        record(revision, verdict.result(), reason);
+        String recorded = reason;
+        store.update(tx -> end(tx, revision, verdict.result(), recorded));
     }
 
-    /** Does nothing if a deploy has ended the release meanwhile. */
-    private void record(Revision revision, StackRelease.Result result, String reason) throws InterruptedException {
-        store.update(tx -> {
-            tx.revisions().get(revision.getId()).filter(revision::equals).ifPresent(same -> new ReleaseWriter(
-                            Revisions.stackOf(same), tx, timers.now())
-                    .end(same, result, reason));
-            return null;
-        });
+    /** Returns false if a deploy has ended the release meanwhile. */
+    private boolean end(Transaction tx, Revision revision, StackRelease.Result result, String reason) {
+        boolean unchanged = tx.revisions().get(revision.getId()).equals(Optional.of(revision));
+        if (unchanged) {
+            ReleaseWriter.end(tx, revision, result, reason, timers.now());
+        }
+        return unchanged;
     }
 
     @Override

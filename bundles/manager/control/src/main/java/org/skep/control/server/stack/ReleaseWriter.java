@@ -1,97 +1,205 @@
 package org.skep.control.server.stack;
 
+import com.google.protobuf.Message;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.skep.control.server.FeatureLevelCheck;
+import org.skep.control.server.service.RollbackTarget;
+import org.skep.control.server.stack.StackObjects.Key;
 import org.skep.control.status.ServiceState;
-import org.skep.control.support.ControlErrors;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.FeatureLevel;
-import org.skep.protocol.Releases;
+import org.skep.protocol.Names;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Times;
+import org.skep.protocol.revision.ReleaseRecord;
 import org.skep.protocol.revision.Revision;
-import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.revision.StackRelease.Result;
 import org.skep.protocol.stack.StackChange;
+import org.skep.protocol.stack.StackChange.Action;
+import org.skep.protocol.stack.StackSpec;
 import org.skep.store.Revisions;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 
-/** Records the beginning and the end of a stack's releases, within one transaction. */
-record ReleaseWriter(String stack, Transaction tx, Instant now) {
+/** Records a release of a stack within one transaction. Create the writer before the stack's objects change. */
+final class ReleaseWriter {
+    private final StackMembers members;
+    private final Transaction tx;
+    private final Instant now;
+    private final Optional<Revision> last;
+    private final boolean replacesUnsuccessful;
+    private final List<Service> servicesBefore;
 
-    /** Returns the revision that a rollback restores by default. */
-    static Optional<Revision> previous(List<Revision> newestFirst) {
-        return newestFirst.stream()
-                .skip(1)
-                .filter(revision -> Releases.isRollbackTarget(revision.getRelease()))
-                .findFirst();
+    /** The revision and the objects that a rollback of the new release restores. */
+    private final long servingRevision;
+
+    private final Map<Key, Message> serving;
+
+    /** The objects that the unsuccessful releases before the new release have changed. */
+    private final Set<Key> carried = new HashSet<>();
+
+    ReleaseWriter(String stack, Transaction tx, Instant now) {
+        this.members = new StackMembers(stack, tx);
+        this.tx = tx;
+        this.now = now;
+        Optional<ReleaseHistory> history = ReleaseHistory.find(tx, stack);
+        last = history.map(ReleaseHistory::newest);
+        servicesBefore = members.services();
+        replacesUnsuccessful =
+                history.filter(found -> !found.isNewestServing(tx)).isPresent();
+        Optional<Revision> earlier = history.filter(found -> replacesUnsuccessful && !servicesBefore.isEmpty())
+                .flatMap(ReleaseHistory::previous);
+        servingRevision = earlier.or(() -> last).map(Revision::getNumber).orElse(0L);
+        serving = StackObjects.serving(members);
+        earlier.map(target -> new ReleaseUndo(tx, history.orElseThrow(), target).forNextRelease())
+                .ifPresent(undo -> {
+                    serving.putAll(undo.written());
+                    serving.keySet().removeAll(undo.removed());
+                    carried.addAll(undo.written().keySet());
+                });
     }
 
-    /** Call this before the services change. */
-    boolean hasCanaries() {
-        return new StackMembers(stack, tx).services().stream().anyMatch(CheckedUpdates::isUnpromoted);
-    }
-
-    /**
-     * Adds a revision with a release in progress, and ends the release before it.
-     *
-     * @param hadCanaries the result of {@link #hasCanaries} before the change
-     */
-    void begin(Revision.Builder revision, String commit, List<StackChange> changes, boolean hadCanaries) {
-        Set<String> changed = new TreeSet<>();
-        changes.stream().filter(StackChange::hasAfter).map(StackChange::getName).forEach(changed::add);
-        Optional<Revision> last = newest();
-        Result result = last.map(found -> found.getRelease().getResult()).orElse(Result.UNKNOWN);
-        if (result == Result.IN_PROGRESS) {
-            // The updates of the unfinished release continue, and now decide the result of the new release.
-            changed.addAll(last.get().getRelease().getChangedServicesList());
-            boolean onTrial = hadCanaries || last.get().getStack().getRollbackOnFailure();
-            end(last.get(), onTrial ? Result.ABORTED : Result.SUPERSEDED, "");
-        } else if (result == Result.FAILED && hadCanaries) {
-            end(last.get(), Result.ABORTED, last.get().getRelease().getReason());
+    /** Records a deploy. The same files without a change add no revision, but retry a failed release. */
+    void deploy(Revision.Builder revision, List<StackChange> changes) {
+        boolean repeated = !changesSpecs(changes) && hasFilesOfLast(revision);
+        if (repeated && lastResult() == Result.FAILED && last.orElseThrow().getRollbackTo() == 0) {
+            retry(revision, changes);
+        } else if (!repeated
+                || lastResult() == Result.FAILED
+                || changes.stream().anyMatch(StackChange::hasAfter)) {
+            begin(revision, changes);
         }
-        // A change such as scaling keeps the status of an earlier rollback, which must not fail this release.
-        changed.removeIf(name ->
-                tx.services().named(name).filter(ReleaseWriter::isRolledBack).isPresent());
-        // An older leader would never record the result.
-        if (new FeatureLevelCheck(tx).supports(FeatureLevel.RELEASES)) {
-            revision.setRelease(StackRelease.newBuilder()
-                    .setResult(Result.IN_PROGRESS)
-                    .setCommit(commit)
-                    .addAllChangedServices(changed));
+    }
+
+    /** Records a rollback, unless the stack already runs the revision. */
+    void rollBack(Revision.Builder revision, List<StackChange> changes) {
+        if (replacesUnsuccessful
+                || !hasFilesOfLast(revision)
+                || changes.stream().anyMatch(change -> change.getAction() != Action.NONE)) {
+            restore(revision, changes);
         }
-        Revisions.record(tx, stack, revision);
     }
 
-    private static boolean isRolledBack(Service service) {
-        return ServiceState.isRollback(service.getUpdateStatus().getState());
+    /** Records the return to an earlier state, which rejects an unsuccessful release. */
+    void restore(Revision.Builder revision, List<StackChange> changes) {
+        if (replacesUnsuccessful) {
+            changes.stream()
+                    .filter(StackChange::hasBefore)
+                    .forEach(change -> RollbackTarget.forget(tx, change.getId()));
+        }
+        begin(revision, changes);
     }
 
-    /** Whether the newest revision is being rolled back. The rollback needs a revision even if nothing changes. */
-    boolean isRollingBack() {
-        return newest().filter(last -> last.getRelease().getResult() == Result.ROLLED_BACK)
-                .isPresent();
+    private static boolean changesSpecs(List<StackChange> changes) {
+        return changes.stream()
+                .anyMatch(change -> change.hasAfter()
+                        ? !change.getAfter().equals(change.getBefore())
+                        : change.getAction() != Action.NONE);
     }
 
-    /** A deploy without changes tries a failed release again, for example its pre-start steps. */
-    void retry(boolean rollbackOnFailure) {
-        newest().filter(last -> last.getRelease().getResult() == Result.FAILED).ifPresent(last -> {
-            Revision.Builder retried = stored(last);
-            retried.getStackBuilder().setRollbackOnFailure(rollbackOnFailure);
-            retried.getReleaseBuilder()
-                    .setResult(Result.IN_PROGRESS)
-                    .clearFinishedAt()
-                    .clearReason();
-            tx.update(retried.build());
+    private boolean hasFilesOfLast(Revision.Builder revision) {
+        // A stack that has no history, because Docker's client deployed it, gets one with its first change.
+        return last.map(found -> files(found.getStack()).equals(files(revision.getStack())))
+                .orElse(true);
+    }
+
+    /** Omits the counter of forced updates, which a deploy copies from the service. */
+    private static Map<Key, Message> files(StackSpec stack) {
+        StackSpec.Builder files = stack.toBuilder();
+        files.getServicesBuilderList()
+                .forEach(service -> service.getTaskBuilder().clearForceUpdate());
+        return StackObjects.of(files.build());
+    }
+
+    private Result lastResult() {
+        return last.map(found -> found.getRelease().getResult()).orElse(Result.UNKNOWN);
+    }
+
+    private void retry(Revision.Builder revision, List<StackChange> changes) {
+        Revision.Builder retried = stored(tx, last.orElseThrow())
+                .setStack(revision.getStack())
+                .setBy(revision.getBy())
+                .setRelease(revision.getRelease());
+        start(retried, changes, servingRevision == retried.getNumber() ? 0 : servingRevision);
+        tx.update(retried.build());
+    }
+
+    private void begin(Revision.Builder revision, List<StackChange> changes) {
+        last.ifPresent(replaced -> {
+            boolean hadCanaries = servicesBefore.stream().anyMatch(CheckedUpdates::isUnpromoted);
+            if (lastResult() == Result.IN_PROGRESS) {
+                boolean onTrial = hadCanaries || replaced.getStack().getRollbackOnFailure();
+                end(tx, replaced, onTrial ? Result.ABORTED : Result.SUPERSEDED, "", now);
+            } else if (lastResult() == Result.FAILED && hadCanaries) {
+                end(tx, replaced, Result.ABORTED, replaced.getRelease().getReason(), now);
+            }
+            tx.update(stored(tx, replaced).clearRecord().build());
         });
+        start(revision, changes, servingRevision);
+        Revisions.record(tx, members.stack(), revision);
     }
 
-    void end(Revision revision, Result result, String reason) {
-        Revision.Builder ended = stored(revision);
+    private void start(Revision.Builder revision, List<StackChange> changes, long previous) {
+        // The unfinished updates of an earlier release, or of a user, now decide the result of this release.
+        Set<String> changed = new TreeSet<>();
+        last.ifPresent(found -> changed.addAll(found.getRelease().getChangedServicesList()));
+        changes.stream()
+                .filter(change -> change.hasAfter()
+                        || tx.services()
+                                .get(change.getId())
+                                .filter(SpecsInUse::isUnfinished)
+                                .isPresent())
+                .forEach(change -> changed.add(change.getName()));
+        // A change such as scaling keeps the status of an earlier rollback, which must not fail this release.
+        changed.removeIf(name -> tx.services()
+                .named(name)
+                .filter(service ->
+                        !ServiceState.isRollback(service.getUpdateStatus().getState()))
+                .isEmpty());
+        revision.getReleaseBuilder().setResult(Result.IN_PROGRESS).addAllChangedServices(changed);
+
+        // An older leader would never record the result, or replace the record.
+        FeatureLevelCheck level = new FeatureLevelCheck(tx);
+        if (!level.supports(FeatureLevel.RELEASES)) {
+            revision.clearRelease();
+        } else if (level.supports(FeatureLevel.SAFETY_RULES)) {
+            ReleaseRecord.Builder record = previous == 0
+                    ? ReleaseRecord.newBuilder()
+                    : compare(changed).setRevision(previous);
+            ReleaseUser.store(record, tx);
+            revision.setRecord(record);
+        }
+    }
+
+    private ReleaseRecord.Builder compare(Set<String> changedServices) {
+        Set<ServiceSpec> specsBefore =
+                servicesBefore.stream().map(Service::getSpec).collect(Collectors.toSet());
+        Map<Key, Message> after = StackObjects.serving(members);
+        Map<Key, Message> replaced = new LinkedHashMap<>();
+        for (Service service : members.services()) {
+            Key key = Key.service(Names.of(service));
+            ServiceSpec spec = StackObjects.withNetworkNames(service.getSpec(), tx);
+            boolean released = changedServices.contains(key.name())
+                    || carried.contains(key)
+                    || !specsBefore.contains(service.getSpec());
+            if (released && !after.getOrDefault(key, spec).equals(spec)) {
+                replaced.put(key, after.put(key, spec));
+            }
+        }
+        return ReleaseUndo.compare(serving, after, replaced);
+    }
+
+    static void end(Transaction tx, Revision revision, Result result, String reason, Instant now) {
+        Revision.Builder ended = stored(tx, revision);
         ended.getReleaseBuilder()
                 .setResult(result)
                 .setFinishedAt(Times.timestamp(now))
@@ -102,20 +210,7 @@ record ReleaseWriter(String stack, Transaction tx, Instant now) {
         tx.update(ended.build());
     }
 
-    /** Fails unless the revision is still the newest, and its release is in progress. */
-    void requireInProgress(Revision revision) {
-        if (newest().filter(last -> last.getNumber() == revision.getNumber()
-                        && last.getRelease().getResult() == Result.IN_PROGRESS)
-                .isEmpty()) {
-            throw ControlErrors.outOfSequence("stack", stack);
-        }
-    }
-
-    private Optional<Revision> newest() {
-        return Revisions.of(tx, Revisions.ofStack(stack)).stream().findFirst();
-    }
-
-    private Revision.Builder stored(Revision revision) {
+    private static Revision.Builder stored(Transaction tx, Revision revision) {
         return tx.revisions().get(revision.getId()).orElseThrow().toBuilder();
     }
 }

@@ -7,13 +7,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
+import org.skep.control.server.content.ContentReference;
 import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.secret.ContentWriter;
 import org.skep.control.server.service.CheckedUpdateWriter;
+import org.skep.control.server.service.FailedServiceRetry;
 import org.skep.control.server.service.ManagedScaling;
 import org.skep.control.server.service.ServiceResolver;
 import org.skep.control.server.service.ServiceSpecUpdater;
@@ -40,8 +48,10 @@ import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
+import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 
 /** Creates and updates the objects of a stack within one transaction. */
@@ -52,8 +62,17 @@ public final class StackDeployment {
     private final ServiceWriter serviceWriter;
     private final Requester by;
     private final List<StackChange> changes = new ArrayList<>();
-    /** Deferred updates that give new secret and config versions to services outside the stack. */
-    private final List<Runnable> contentUpdates = new ArrayList<>();
+    /** Deferred updates that give new secret and config versions to the services that are not written. */
+    private final Map<String, Consumer<Mode>> contentUpdates = new LinkedHashMap<>();
+
+    /** How the services are written. */
+    enum Mode {
+        /** Tries the failed services again, even if their specifications are unchanged. */
+        DEPLOY,
+        DEPLOY_WITHOUT_RETRY,
+        /** Skips canaries, checks and completed steps. */
+        ROLLBACK
+    }
 
     /** A written service with its previous state and its new specification. */
     private record WrittenService(String id, Optional<Service> existing, ServiceSpec after) {
@@ -74,7 +93,19 @@ public final class StackDeployment {
         return List.copyOf(changes);
     }
 
-    public void deployNetwork(Network requested) {
+    /** @param prepared deploys the networks and volumes */
+    List<StackChange> apply(
+            Consumer<StackDeployment> prepared, StackSpec spec, Predicate<StackObjects.Key> removed, Mode mode) {
+        StackPruner pruner = new StackPruner(members, tx, this::addChange);
+        pruner.pruneServices(removed);
+        prepared.accept(this);
+        deployContents(spec);
+        deployServices(spec.getServicesList(), mode);
+        pruner.pruneUnused(removed);
+        return changes();
+    }
+
+    void deployNetwork(Network requested) {
         String name = Names.of(requested);
         Optional<Network> existing = tx.networks().named(name);
         if (existing.isEmpty()) {
@@ -190,16 +221,17 @@ public final class StackDeployment {
     /**
      * Creates or updates a secret or config. Changed data creates a new version, which the stack's services receive
      * when their specifications are written.
+     *
+     * @return the ID of the newest version
      */
-    public <T extends Message> void deployContent(
+    <T extends Message> String deployContent(
             ContentKind<T> kind, Annotations annotations, ByteString data, Driver templating) {
         String name = annotations.getName();
         ContentWriter<T> writer = new ContentWriter<>(kind, tx);
         Optional<StoredContent> existing = kind.table().apply(tx).named(name).map(kind.read());
         if (existing.isEmpty()) {
-            writer.create(Ids.random(), annotations, data, templating);
             addChange(Action.CREATE, kind.noun(), name);
-            return;
+            return writer.create(Ids.random(), annotations, data, templating).id();
         }
         members.requireMember(kind.noun(), existing.get().annotations());
         StoredContent firstVersion = writer.relabel(existing.get(), annotations.getLabelsMap());
@@ -216,49 +248,51 @@ public final class StackDeployment {
         boolean same = updatedVersion.number() == previousVersion.number();
         addChange(same && firstVersion.equals(existing.get()) ? Action.NONE : Action.UPDATE, kind.noun(), name);
         if (!same) {
-            contentUpdates.add(() -> {
-                writer.updateServices(firstVersion, updatedVersion, by);
+            contentUpdates.putIfAbsent(firstVersion.id(), mode -> {
+                Set<String> written = changes.stream().map(StackChange::getId).collect(Collectors.toSet());
+                // A rollback does not affect a service that the release left on another version.
+                Predicate<Service> affected = service -> mode != Mode.ROLLBACK
+                        || writer.contents()
+                                .referencedVersionIds(service.getSpec().getTask())
+                                .anyMatch(previousVersion.id()::equals);
+                writer.updateServices(
+                        firstVersion,
+                        by,
+                        affected.and(service -> !written.contains(service.getId())),
+                        service -> !members.includes(service.getSpec().getAnnotations()));
                 writer.pruneVersions(firstVersion);
             });
         }
+        return updatedVersion.id();
     }
 
-    /** Whether there are new versions of secrets or configs. */
-    boolean hasNewContent() {
-        return !contentUpdates.isEmpty();
-    }
-
-    /** Returns the specifications with the image digests that the existing services use. */
-    List<ServiceSpec> withCurrentImages(List<ServiceSpec> specs) {
-        return specs.stream()
-                .map(spec -> tx.services()
-                        .named(spec.getAnnotations().getName())
-                        .map(service -> StackImagePinning.keepResolvedImage(service.getSpec(), spec))
-                        .orElse(spec))
-                .toList();
-    }
-
-    public void deployServices(List<ServiceSpec> specs) {
-        deployServices(specs, /* rollback= */ false);
+    private void deployContents(StackSpec spec) {
+        spec.getSecretsList()
+                .forEach(secret -> deployContent(
+                        ContentKind.SECRET, secret.getAnnotations(), secret.getData(), secret.getTemplating()));
+        spec.getConfigsList()
+                .forEach(config -> deployContent(
+                        ContentKind.CONFIG, config.getAnnotations(), config.getData(), config.getTemplating()));
     }
 
     /** Writes all services before validating any, because a port may move from one service to another. */
-    void deployServices(List<ServiceSpec> specs, boolean rollback) {
+    void deployServices(List<ServiceSpec> specs, Mode mode) {
+        boolean rollback = mode == Mode.ROLLBACK;
         Map<String, WrittenService> written = new LinkedHashMap<>();
         for (ServiceSpec spec : specs) {
             String name = spec.getAnnotations().getName();
-            written.put(name, StackErrors.withObjectName(name, () -> write(spec)));
+            written.put(name, StackErrors.withObjectName(name, () -> write(spec, mode)));
         }
-        contentUpdates.forEach(Runnable::run);
+        contentUpdates.values().forEach(update -> update.accept(mode));
         written.forEach((name, service) -> StackErrors.withObjectName(name, () -> {
             serviceWriter.check(service.id(), service.before(), service.after(), tx);
             return service;
         }));
         if (rollback) {
-            changes.stream().filter(StackChange::getRestarts).forEach(change -> {
-                ServiceWriter.skipCompletedPreStart(tx, change.getId());
-                CheckedUpdateWriter.skip(tx, change.getId());
-            });
+            changes.stream()
+                    .filter(StackChange::getRestarts)
+                    .forEach(change -> ServiceWriter.skipCompletedPreStart(tx, change.getId()));
+            written.values().forEach(service -> CheckedUpdateWriter.skip(tx, service.id()));
         }
         written.values().forEach(service -> updateHold(service, rollback));
     }
@@ -278,33 +312,60 @@ public final class StackDeployment {
                 .anyMatch(change -> change.getRestarts() && change.getName().equals(service));
     }
 
-    private WrittenService write(ServiceSpec spec) {
+    private WrittenService write(ServiceSpec spec, Mode mode) {
         Optional<Service> existing = tx.services().named(spec.getAnnotations().getName());
         ServiceSpec.Builder tagged = spec.toBuilder();
         ContainerSpec.Builder container = tagged.getTaskBuilder().getContainerBuilder();
         container.setImage(ImageName.tagged(container.getImage()));
-        ServiceSpec requested = ServiceResolver.resolve(tagged.build(), ServiceSpec.getDefaultInstance(), tx);
+        ServiceSpec versioned =
+                ContentKind.withAllVersions(tagged.build(), (kind, use) -> version(kind, use, existing));
+        ServiceSpec requested = ServiceResolver.resolve(versioned, versioned, tx);
         ServiceSpec resolved = existing.filter(Service::getMigrated)
                 .map(service -> MigratedSpecs.keepEquivalentParts(service.getSpec(), requested, tx))
                 .orElse(requested);
         existing.ifPresent(
                 service -> members.requireMember("service", service.getSpec().getAnnotations()));
-        return store(existing, existing.isPresent() ? ManagedScaling.keep(tx, existing.get(), resolved) : resolved);
+        return store(
+                existing, existing.isPresent() ? ManagedScaling.keep(tx, existing.get(), resolved) : resolved, mode);
     }
 
-    private WrittenService store(Optional<Service> existing, ServiceSpec resolved) {
+    /** Prefers a version that the service has, so that equal content replaces no tasks. Empty for the newest version. */
+    private String version(ContentKind<?> kind, ContentReference use, Optional<Service> existing) {
+        ContentReader<?> contents = new ContentReader<>(kind, tx);
+        Optional<StoredContent> named = contents.version(use.id());
+        Optional<StoredContent> requested =
+                named.or(() -> contents.firstVersions().named(use.name()).map(contents::newest));
+        return existing.stream()
+                .flatMap(service -> Stream.concat(Stream.of(service.getSpec()), SpecsInUse.required(service)))
+                .flatMap(spec -> kind.references(spec).stream())
+                .filter(present -> present.name().equals(use.name()))
+                .flatMap(present -> contents.version(present.id()).stream())
+                .filter(present -> requested.filter(present::hasContentOf).isPresent())
+                .findFirst()
+                .or(() -> named)
+                .map(StoredContent::id)
+                .orElse("");
+    }
+
+    private WrittenService store(Optional<Service> existing, ServiceSpec resolved, Mode mode) {
         ServiceSpec before = existing.map(Service::getSpec).orElse(ServiceSpec.getDefaultInstance());
         if (existing.isPresent() && before.getModeCase() == resolved.getModeCase()) {
+            Service service = existing.get();
             boolean same = before.equals(resolved);
-            boolean forNextExecution = isForNextExecution(before, resolved);
-            // Deploying the same files again retries a failed pre-start step.
-            Service service = same && !existing.get().getPreStart().getFailed()
-                    ? existing.get()
-                    : forNextExecution
-                            ? ServiceWriter.replace(tx, existing.get(), resolved, by)
-                            : serviceWriter.update(tx, existing.get(), resolved, by);
-            boolean restarts = !forNextExecution && ServiceSpecUpdater.tasksDiffer(before, resolved);
-            addChange(same ? Action.NONE : Action.UPDATE, service, before, restarts);
+            boolean forNextExecution = !same && isForNextExecution(before, resolved);
+            boolean newTasks = ServiceSpecUpdater.tasksDiffer(before, resolved);
+            FailedServiceRetry retry =
+                    new FailedServiceRetry(tx, service, serviceWriter.clock().instant());
+            boolean retried = !newTasks && mode != Mode.DEPLOY_WITHOUT_RETRY && retry.isNeeded();
+            if (retried) {
+                retry.removeFailedTasks();
+            }
+            if (forNextExecution) {
+                service = ServiceWriter.replace(tx, service, resolved, by);
+            } else if (!same || retried || service.getPreStart().getFailed()) {
+                service = serviceWriter.update(tx, service, resolved, by, /* independent= */ false);
+            }
+            addChange(same && !retried ? Action.NONE : Action.UPDATE, service, before, newTasks && !forNextExecution);
             return new WrittenService(service.getId(), existing, resolved);
         }
         // A service cannot change its mode, so the service is recreated.

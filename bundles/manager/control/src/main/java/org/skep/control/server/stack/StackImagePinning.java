@@ -2,11 +2,19 @@ package org.skep.control.server.stack;
 
 import org.skep.control.Stacks;
 import org.skep.protocol.ServiceSpec;
+import org.skep.store.View;
 
 /** Keeps a service's resolved image across deploys. A moved tag or an unreachable registry must not replace tasks. */
 final class StackImagePinning {
 
     private StackImagePinning() {}
+
+    static ServiceSpec keepResolvedImage(View view, ServiceSpec requested) {
+        return view.services()
+                .named(requested.getAnnotations().getName())
+                .map(service -> keepResolvedImage(service.getSpec(), requested))
+                .orElse(requested);
+    }
 
     /**
      * Copies the current digest and platforms if the new specification has none and the Compose file names the same

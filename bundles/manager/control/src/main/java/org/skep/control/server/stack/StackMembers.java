@@ -7,6 +7,7 @@ import java.util.function.Function;
 import org.skep.api.SkepException;
 import org.skep.control.Stacks;
 import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.StoredContent;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Network;
@@ -29,8 +30,7 @@ public record StackMembers(String stack, View view) {
 
     /** Returns the first versions of the stack's secrets or configs. */
     public <T extends Message> List<StoredContent> contents(ContentKind<T> kind) {
-        return filterMembers(
-                kind.table().apply(view).all().stream().map(kind.read()).toList(), StoredContent::annotations);
+        return filterMembers(new ContentReader<>(kind, view).firstVersions().all(), StoredContent::annotations);
     }
 
     private <T> List<T> filterMembers(Collection<T> all, Function<T, Annotations> annotations) {

@@ -6,9 +6,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Stacks;
 import org.skep.control.server.ControlMethods;
@@ -16,16 +21,17 @@ import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.network.NetworkOperations;
-import org.skep.control.server.network.RoutingMeshValidator;
 import org.skep.control.server.service.PlacementStrategyRegistry;
+import org.skep.control.server.service.PluginSecrets;
 import org.skep.control.server.service.ServiceExtensions;
 import org.skep.control.server.service.ServiceWriter;
+import org.skep.control.server.stack.StackDeployment.Mode;
+import org.skep.control.server.stack.StackObjects.Key;
 import org.skep.control.server.validation.NameValidator;
-import org.skep.control.server.volume.VolumeMountValidator;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.control.support.ControlErrors;
-import org.skep.protocol.Annotations;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.ServiceSpec;
@@ -36,16 +42,19 @@ import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.control.StackRevisionList;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
+import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
-import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.store.Revisions;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 
 /** Serves the Control API calls for stacks. */
 @Component(service = {StackOperations.class, ControlMethods.class})
 public final class StackOperations implements ControlMethods {
+
+    private static final int MAX_ATTEMPTS = 5;
 
     private final ManagerStore store;
     private final NetworkOperations networks;
@@ -74,7 +83,12 @@ public final class StackOperations implements ControlMethods {
         this(store, networks, volumes, new ServiceWriter(strategies, drivers, Clock.systemUTC()), extensions);
     }
 
-    public StackOperations(ManagerStore store, NetworkOperations networks, VolumeOperations volumes, ServiceWriter serviceWriter, ServiceExtensions extensions) {
+    public StackOperations(
+            ManagerStore store,
+            NetworkOperations networks,
+            VolumeOperations volumes,
+            ServiceWriter serviceWriter,
+            ServiceExtensions extensions) {
         this.store = store;
         this.extensions = extensions;
         this.networks = networks;
@@ -88,12 +102,7 @@ public final class StackOperations implements ControlMethods {
                 ControlGrpc.getDeployStackMethod(),
                 call -> deploy(
                         new DeployRequest(
-                                call.getStack(),
-                                call.getSpec(),
-                                call.getPrune(),
-                                call.getBy(),
-                                /* rollbackTo= */ 0,
-                                call.getCommit()),
+                                call.getStack(), call.getSpec(), call.getPrune(), call.getBy(), call.getCommit()),
                         call.getDryRun()),
                 StackOperations::toChunk);
         api.addList(
@@ -113,191 +122,193 @@ public final class StackOperations implements ControlMethods {
         return StackChangeList.newBuilder().addAllChanges(changes).build();
     }
 
-    /**
-     * A request to deploy or roll back a stack.
-     *
-     * @param rollbackTo the number of the revision that is restored; 0 for a normal deploy
-     * @param commit the Git commit that the specification comes from, or an empty string
-     */
-    public record DeployRequest(
-            String stack, StackSpec spec, boolean prune, Requester by, long rollbackTo, String commit) {
-        public DeployRequest(String stack, StackSpec spec, boolean prune, Requester by, long rollbackTo) {
-            this(stack, spec, prune, by, rollbackTo, "");
+    /** @param commit the Git commit that the specification comes from, or an empty string */
+    public record DeployRequest(String stack, StackSpec spec, boolean prune, Requester by, String commit) {
+        public DeployRequest(String stack, StackSpec spec, boolean prune, Requester by) {
+            this(stack, spec, prune, by, "");
         }
     }
 
     public List<StackChange> deploy(DeployRequest request, boolean dryRun) {
-        return deploy(request, dryRun, tx -> {});
-    }
+        String stack = request.stack();
+        StackSpec spec = request.spec();
+        StackValidator.check(stack, spec);
+        Predicate<Key> dropped = request.prune() ? droppedBy(stack, spec) : key -> false;
+        extensions.validate(store, spec.getServicesList(), isRemoved(stack, dropped), StackObjects.secretData(spec));
+        Predicate<Key> pruned = unlessPluginsUse(stack, spec, dropped);
+        Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ false);
+        List<ServiceSpec> withPorts = spec.getServicesList().stream()
+                .map(service -> extensions.withTaskPorts(store, service))
+                .toList();
 
-    private List<StackChange> deploy(DeployRequest request, boolean dryRun, Consumer<Transaction> firstChange) {
-        StackValidator.check(request.stack(), request.spec());
-        // As with the rollback of a service, a faulty plug-in must not block the return to an earlier revision.
-        if (request.rollbackTo() == 0) {
-            extensions.validate(store, request.spec().getServicesList(), service -> isPruned(service, request));
-        } else {
-            extensions.authorize(store, request.spec().getServicesList());
-            extensions.checkReservedPorts(
-                    store, request.spec().getServicesList(), service -> isPruned(service, request));
-        }
-        List<Network> stackNetworks = request.spec().getNetworksList().stream()
-                .map(StackValidator::withDefaultDriver)
-                .map(spec -> StackErrors.withObjectName(spec.getAnnotations().getName(), () -> networks.prepare(spec)))
-                .toList();
-        List<Volume> stackVolumes = request.spec().getVolumesList().stream()
-                .map(spec -> StackErrors.withObjectName(spec.getAnnotations().getName(), () -> volumes.prepare(spec)))
-                .toList();
-        DeployRequest complete = request.rollbackTo() == 0 ? withTaskPorts(request) : request;
         return DryRunAbort.update(store, dryRun, tx -> {
-            firstChange.accept(tx);
-            return applyDeploy(tx, complete, stackNetworks, stackVolumes);
+            ReleaseWriter release =
+                    new ReleaseWriter(stack, tx, serviceWriter.clock().instant());
+            StackSpec deployed = spec.toBuilder()
+                    .clearKeptServices()
+                    .clearKeepFailedTasks()
+                    .clearServices()
+                    .addAllServices(withPorts.stream()
+                            .map(service -> StackImagePinning.keepResolvedImage(tx, service))
+                            .toList())
+                    .build();
+            List<StackChange> changes = new StackDeployment(stack, tx, serviceWriter, request.by())
+                    .apply(
+                            prepared,
+                            deployed,
+                            pruned,
+                            spec.getKeepFailedTasks() ? Mode.DEPLOY_WITHOUT_RETRY : Mode.DEPLOY);
+
+            StackMembers members = new StackMembers(stack, tx);
+            boolean coversWholeStack = request.prune()
+                    && members.services().stream().map(Names::of).noneMatch(spec.getKeptServicesList()::contains);
+            StackSpec files = coversWholeStack ? deployed : new StackRevisionBuilder(members).build(deployed);
+            StackValidator.checkSize(stack, files);
+            release.deploy(revision(files, request.by(), request.commit()), changes);
+            return changes;
         });
     }
 
-    private DeployRequest withTaskPorts(DeployRequest request) {
-        StackSpec.Builder spec = request.spec().toBuilder().clearServices();
-        request.spec().getServicesList().forEach(service -> spec.addServices(extensions.withTaskPorts(store, service)));
-        return new DeployRequest(
-                request.stack(), spec.build(), request.prune(), request.by(), request.rollbackTo(), request.commit());
+    /** Selects the objects that the files lack. A secret or config that no deploy created may have no other copy. */
+    private Predicate<Key> droppedBy(String stack, StackSpec spec) {
+        store.requireLeader();
+        Set<Key> kept = new HashSet<>(StackObjects.of(spec).keySet());
+        spec.getKeptServicesList().forEach(name -> kept.add(Key.service(name)));
+        Set<Key> deployed = Revisions.of(store.localView(), Revisions.ofStack(stack)).stream()
+                .flatMap(revision -> StackObjects.of(revision.getStack()).keySet().stream())
+                .collect(Collectors.toSet());
+        return key -> !kept.contains(key) && (!key.isContent() || deployed.contains(key));
     }
 
-    /** Whether the request removes an existing service that is not among the request's services. */
-    private static boolean isPruned(ServiceSpec service, DeployRequest request) {
-        Annotations annotations = service.getAnnotations();
-        return request.prune()
-                && request.stack().equals(annotations.getLabelsMap().get(Stacks.LABEL))
-                && !request.spec().getKeptServicesList().contains(annotations.getName());
+    private static Predicate<ServiceSpec> isRemoved(String stack, Predicate<Key> removed) {
+        return service -> stack.equals(Stacks.nameOf(service.getAnnotations()))
+                && removed.test(Key.service(service.getAnnotations().getName()));
     }
 
-    private List<StackChange> applyDeploy(
-            Transaction tx, DeployRequest request, List<Network> stackNetworks, List<Volume> stackVolumes) {
-        StackSpec spec = request.spec();
-        ReleaseWriter releases =
-                new ReleaseWriter(request.stack(), tx, serviceWriter.clock().instant());
-        boolean hadCanaries = releases.hasCanaries();
-        StackDeployment deployment = new StackDeployment(request.stack(), tx, serviceWriter, request.by());
-        StackPruner pruner = new StackPruner(new StackMembers(request.stack(), tx), tx, deployment::addChange);
-        if (request.prune()) {
-            Set<String> kept = new HashSet<>(spec.getKeptServicesList());
-            spec.getServicesList()
-                    .forEach(service -> kept.add(service.getAnnotations().getName()));
-            pruner.removeServicesExcept(kept);
+    /** Keeps all secrets if a plug-in does not respond. */
+    private Predicate<Key> unlessPluginsUse(String stack, StackSpec written, Predicate<Key> removed) {
+        View view = store.localView();
+        Set<String> unused = secretNames(view, stack)
+                .filter(name -> removed.test(new Key("secret", name)))
+                .collect(Collectors.toCollection(HashSet::new));
+        if (!unused.isEmpty()) {
+            PluginSecrets.unlessFaulty(() -> extensions
+                            .secrets()
+                            .users(Stream.concat(StackPruner.keptSpecs(view), written.getServicesList().stream())))
+                    .ifPresentOrElse(users -> unused.removeAll(users.keySet()), unused::clear);
         }
-        stackNetworks.forEach(deployment::deployNetwork);
-        stackVolumes.forEach(deployment::deployVolume);
-        spec.getVolumesList().forEach(volume -> deployment.applyVolumeSettings(volume, request.rollbackTo() != 0));
-        RollbackExclusions exclusions = RollbackExclusions.of(request, tx);
-        spec.getSecretsList().stream()
-                .filter(secret -> !exclusions.excludes(secret))
-                .forEach(secret -> deployment.deployContent(
-                        ContentKind.SECRET, secret.getAnnotations(), secret.getData(), secret.getTemplating()));
-        spec.getConfigsList().stream()
-                .filter(config -> !exclusions.excludes(config))
-                .forEach(config -> deployment.deployContent(
-                        ContentKind.CONFIG, config.getAnnotations(), config.getData(), config.getTemplating()));
-        // The new revision records all requested services, including those that a rollback leaves unchanged.
-        List<ServiceSpec> services = deployment.withCurrentImages(spec.getServicesList());
-        deployment.deployServices(
-                deployment.withCurrentImages(exclusions.servicesToDeploy(spec, deployment.hasNewContent())),
-                /* rollback= */ request.rollbackTo() != 0);
-        if (request.prune()) {
-            pruner.removeUnused(spec, request.rollbackTo());
-        }
-        List<StackChange> changes = deployment.changes();
-        if (releases.isRollingBack() || changes.stream().anyMatch(change -> change.getAction() != Action.NONE)) {
-            StackSpec deployed = spec.toBuilder()
-                    .clearKeptServices()
-                    .clearServices()
-                    .addAllServices(services)
-                    .build();
-            StackMembers members = new StackMembers(request.stack(), tx);
-            boolean coversWholeStack = request.prune()
-                    && members.services().stream().map(Names::of).noneMatch(spec.getKeptServicesList()::contains);
-            StackSpec revisionSpec = coversWholeStack ? deployed : new StackRevisionBuilder(members).build(deployed);
-            StackValidator.checkSize(request.stack(), revisionSpec);
-            Revision.Builder revision = Revision.newBuilder()
-                    .setStack(revisionSpec)
-                    .setBy(request.by())
-                    .setRollbackTo(request.rollbackTo());
-            releases.begin(revision, request.commit(), changes, hadCanaries);
-        } else if (request.rollbackTo() == 0) {
-            releases.retry(spec.getRollbackOnFailure());
-        }
-        return changes;
+        return key -> key.noun().equals("secret") ? unused.contains(key.name()) : removed.test(key);
+    }
+
+    private static Stream<String> secretNames(View view, String stack) {
+        return new StackMembers(stack, view)
+                .contents(ContentKind.SECRET).stream().map(StoredContent::name);
+    }
+
+    /** Lets the drivers check the networks and volumes, which cannot happen inside a transaction. */
+    private Consumer<StackDeployment> prepare(StackSpec stack, boolean rollback) {
+        List<Network> stackNetworks = stack.getNetworksList().stream()
+                .map(StackValidator::withDefaultDriver)
+                .map(spec -> StackErrors.withObjectName(spec.getAnnotations().getName(), () -> networks.prepare(spec)))
+                .toList();
+        List<Volume> stackVolumes = stack.getVolumesList().stream()
+                .map(spec -> StackErrors.withObjectName(spec.getAnnotations().getName(), () -> volumes.prepare(spec)))
+                .toList();
+        return deployment -> {
+            stackNetworks.forEach(deployment::deployNetwork);
+            stackVolumes.forEach(deployment::deployVolume);
+            stack.getVolumesList().forEach(volume -> deployment.applyVolumeSettings(volume, rollback));
+        };
     }
 
     /** @param number 0 for the previous revision */
     public List<StackChange> rollback(String stack, long number, Requester by, boolean dryRun) {
-        List<Revision> retained = revisions(store.view(), stack);
-
-        Revision target = number == 0
-                ? ReleaseWriter.previous(retained)
-                        .orElseThrow(() -> SkepException.state(
-                                "NO_SUCH_REVISION", "stack " + stack + " has nothing to roll back to", ""))
-                : retained.stream()
-                        .filter(revision -> revision.getNumber() == number)
-                        .findFirst()
-                        .orElseThrow(() -> SkepException.user(
-                                "NO_SUCH_REVISION",
-                                "stack " + stack + " has no revision " + Long.toUnsignedString(number),
-                                "specify a revision from "
-                                        + retained.get(retained.size() - 1).getNumber() + " to "
-                                        + retained.get(0).getNumber()));
-        return restore(target, by, dryRun, tx -> {});
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return rollback(stack, number, by, dryRun, tx -> {});
+            } catch (SkepException e) {
+                if (!e.code().equals(ErrorCodes.OUT_OF_SEQUENCE) || attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** @param firstChange runs in the same transaction */
-    List<StackChange> restore(Revision target, Requester by, boolean dryRun, Consumer<Transaction> firstChange) {
-        // Ignore kept_services, which leaders of an older version stored in the revision.
-        StackSpec stored = target.getStack().toBuilder()
-                .clearKeptServices()
-                .clearRollbackOnFailure()
-                .build();
-        return deploy(
-                new DeployRequest(
-                        Revisions.stackOf(target),
-                        stored,
-                        /* prune= */ true,
-                        by,
-                        target.getNumber(),
-                        target.getRelease().getCommit()),
-                dryRun,
-                firstChange);
+    List<StackChange> rollback(
+            String stack, long number, Requester by, boolean dryRun, Consumer<Transaction> firstChange) {
+        RollbackPlan plan = RollbackPlan.of(store.unfilteredView(), stack, number);
+        StackSpec spec = plan.written();
+        StackValidator.check(stack, spec);
+        extensions.validateRollback(
+                store,
+                spec.getServicesList(),
+                isRemoved(stack, plan.removed()::contains),
+                StackObjects.secretData(spec));
+        Predicate<Key> removed = unlessPluginsUse(stack, spec, plan.removed()::contains);
+        Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ true);
+
+        return DryRunAbort.update(store, dryRun, tx -> {
+            if (!plan.equals(RollbackPlan.of(tx, stack, number))) {
+                throw ControlErrors.outOfSequence("stack", stack);
+            }
+            firstChange.accept(tx);
+            ReleaseWriter release =
+                    new ReleaseWriter(stack, tx, serviceWriter.clock().instant());
+            List<StackChange> changes =
+                    new StackDeployment(stack, tx, serviceWriter, by).apply(prepared, spec, removed, Mode.ROLLBACK);
+            release.rollBack(revision(plan.files(), by, plan.commit()).setRollbackTo(plan.revision()), changes);
+            return changes;
+        });
     }
 
-    private static List<Revision> revisions(View view, String stack) {
-        List<Revision> retained = Revisions.of(view, Revisions.ofStack(stack));
-        if (retained.isEmpty()) {
-            throw ControlErrors.notFound("stack", stack);
+    /**
+     * Returns a stack, or the objects of the whole swarm, to the state that was serving in a backup.
+     *
+     * @param lastChange runs in the same transaction, and returns its changes
+     */
+    public List<StackChange> restore(
+            StackMembers saved, Requester by, boolean dryRun, Function<Transaction, List<StackChange>> lastChange) {
+        StackRestoreWriter writer = new StackRestoreWriter(saved);
+        StackSpec spec = writer.objects();
+        if (!saved.stack().equals(StackMembers.ANY_STACK)) {
+            extensions.validate(
+                    store,
+                    spec.getServicesList(),
+                    isRemoved(saved.stack(), all -> true),
+                    StackObjects.secretData(spec));
         }
-        return retained;
+        Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ true);
+        return DryRunAbort.update(store, dryRun, tx -> Stream.concat(
+                        writer.write(tx, prepared, serviceWriter, by).stream(), lastChange.apply(tx).stream())
+                .toList());
+    }
+
+    static Revision.Builder revision(StackSpec files, Requester by, String commit) {
+        return Revision.newBuilder()
+                .setStack(files)
+                .setBy(by)
+                .setRelease(StackRelease.newBuilder().setCommit(commit));
     }
 
     public List<StackRevision> history(String stack) {
-        List<Revision> newestFirst = revisions(store.view(), stack);
-        List<StackRevision> history = new ArrayList<>();
-        for (int i = 0; i < newestFirst.size(); i++) {
-            Revision revision = newestFirst.get(i);
-            StackRevision.Builder row = StackRevision.newBuilder()
-                    .setNumber(revision.getNumber())
-                    .setCreatedAt(revision.getMeta().getCreatedAt())
-                    .setBy(revision.getBy())
-                    .setRelease(revision.getRelease())
-                    .setRollbackTo(revision.getRollbackTo());
-            if (i + 1 < newestFirst.size()) {
-                row.addAllChanges(StackSpecDiff.between(newestFirst.get(i + 1).getStack(), revision.getStack()));
-            }
-            history.add(row.build());
-        }
-        return history;
+        return ReleaseHistory.of(store.view(), stack).rows();
     }
 
     public List<StackChange> remove(String stack) {
         NameValidator.checkNotBlank("stack", stack);
+        store.requireLeader();
+        View view = store.unfilteredView();
+        extensions
+                .secrets()
+                .checkUnused(
+                        secretNames(view, stack).toList(),
+                        SpecsInUse.required(view)
+                                .filter(isRemoved(stack, all -> true).negate()));
         return store.update(tx -> {
             List<StackChange> changes = new ArrayList<>();
-            new StackPruner(new StackMembers(stack, tx), tx, changes::add).removeAll();
             Revisions.forget(tx, Revisions.ofStack(stack));
+            new StackPruner(new StackMembers(stack, tx), tx, changes::add).removeAll();
             return changes;
         });
     }

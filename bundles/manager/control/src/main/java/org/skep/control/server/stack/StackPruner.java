@@ -3,11 +3,8 @@ package org.skep.control.server.stack;
 import com.google.protobuf.Message;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.control.Stacks;
 import org.skep.control.server.InUseCheck;
@@ -18,21 +15,19 @@ import org.skep.control.server.network.NetworkReaper;
 import org.skep.control.server.network.NetworkUsage;
 import org.skep.control.server.secret.ContentWriter;
 import org.skep.control.server.service.ServiceWriter;
-import org.skep.protocol.Annotations;
-import org.skep.protocol.ConfigSpec;
+import org.skep.control.server.stack.StackObjects.Key;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
-import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
-import org.skep.protocol.stack.StackSpec;
 import org.skep.store.Kind;
-import org.skep.store.Revisions;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
+import org.skep.store.View;
 
 /**
  * Removes objects from a stack within one transaction. Volumes are kept, because they hold data.
@@ -41,9 +36,9 @@ import org.skep.store.Transaction;
  */
 record StackPruner(StackMembers members, Transaction tx, Consumer<StackChange> onRemoved) {
 
-    /** Removes all services except the named services and the services of one-off commands that have not finished. */
-    void removeServicesExcept(Set<String> names) {
-        removeServices(service -> !names.contains(Names.of(service)) && !isActiveOneOff(service));
+    /** Removes the selected services, except the services of one-off commands that have not finished. */
+    void pruneServices(Predicate<Key> selected) {
+        removeServices(service -> selected.test(Key.service(Names.of(service))) && !isActiveOneOff(service));
     }
 
     private void removeServices(Predicate<Service> filter) {
@@ -63,53 +58,29 @@ record StackPruner(StackMembers members, Transaction tx, Consumer<StackChange> o
                                 .anyMatch(task -> task.getStatus().getState().getNumber() <= TaskState.RUNNING_VALUE));
     }
 
-    /**
-     * Removes the objects that are not in the specification and not in use. The previous specification of a service
-     * counts as a use.
-     *
-     * @param rollbackTo the revision that a rollback restores; 0 for a deploy
-     */
-    void removeUnused(StackSpec kept, long rollbackTo) {
-        Set<String> networks = kept.getNetworksList().stream()
-                .map(spec -> spec.getAnnotations().getName())
-                .collect(Collectors.toSet());
-        members.networks().stream()
-                .filter(network -> !network.getPendingDelete() && !networks.contains(Names.of(network)))
-                .filter(network -> currentAndPreviousSpecs().noneMatch(new NetworkUsage(network, tx)::isUsedBy))
-                .filter(network -> new NetworkUsage(network, tx).containers().isEmpty())
-                .forEach(this::removeNetwork);
-        removeUnused(ContentKind.SECRET, isRemovable(kept, rollbackTo, stack -> stack.getSecretsList().stream()
-                .map(SecretSpec::getAnnotations)));
-        removeUnused(ContentKind.CONFIG, isRemovable(kept, rollbackTo, stack -> stack.getConfigsList().stream()
-                .map(ConfigSpec::getAnnotations)));
+    /** Removes the selected networks, secrets and configs that neither a service nor its rollback needs. */
+    void pruneUnused(Predicate<Key> selected) {
+        for (Network network : members.networks()) {
+            NetworkUsage usage = new NetworkUsage(network, tx);
+            if (!network.getPendingDelete()
+                    && selected.test(new Key("network", Names.of(network)))
+                    && keptSpecs(tx).noneMatch(usage::isUsedBy)
+                    && usage.containers().isEmpty()) {
+                removeNetwork(network);
+            }
+        }
+        ContentKind.ALL.forEach(kind -> members.contents(kind).stream()
+                .filter(content -> selected.test(new Key(kind.noun(), content.name())))
+                .filter(content ->
+                        keptSpecs(tx).noneMatch(spec -> new ContentReader<>(kind, tx).isUsedBy(spec, content.name())))
+                .forEach(content -> remove(kind, content)));
     }
 
-    /** A rollback undoes only deploys. A secret that a user has added, such as the password of a route, has no other copy. */
-    private Predicate<String> isRemovable(
-            StackSpec kept, long rollbackTo, Function<StackSpec, Stream<Annotations>> contents) {
-        Set<String> keptNames = contents.apply(kept).map(Annotations::getName).collect(Collectors.toSet());
-        Set<String> deployedLater = Revisions.of(tx, Revisions.ofStack(members.stack())).stream()
-                .filter(revision -> revision.getNumber() > rollbackTo)
-                .flatMap(revision -> contents.apply(revision.getStack()))
-                .map(Annotations::getName)
-                .collect(Collectors.toSet());
-        return name -> !keptNames.contains(name) && (rollbackTo == 0 || deployedLater.contains(name));
-    }
-
-    private <T extends Message> void removeUnused(ContentKind<T> kind, Predicate<String> removable) {
-        ContentReader<T> contents = new ContentReader<>(kind, tx);
-        Set<String> used = currentAndPreviousSpecs()
-                .flatMap(spec -> contents.referencedVersionIds(spec.getTask()))
-                .map(StoredContent::firstVersionId)
-                .collect(Collectors.toSet());
-        members.contents(kind).stream()
-                .filter(content -> removable.test(content.name()) && !used.contains(content.id()))
-                .forEach(content -> remove(kind, content));
-    }
-
-    private Stream<ServiceSpec> currentAndPreviousSpecs() {
-        return tx.services().all().stream()
-                .flatMap(service -> Stream.of(service.getSpec(), service.getPreviousSpec(), service.getRetainedSpec()));
+    /** A release records the objects that it removes, so the record of a successful release keeps no object. */
+    static Stream<ServiceSpec> keptSpecs(View view) {
+        return Stream.concat(
+                view.services().all().stream().flatMap(SpecsInUse::restorable),
+                SpecsInUse.ofUnsuccessfulReleases(view));
     }
 
     /** @throws org.skep.api.SkepException {@code IN_USE} if an object is in use outside the stack */
@@ -120,6 +91,7 @@ record StackPruner(StackMembers members, Transaction tx, Consumer<StackChange> o
         for (Network network : members.networks()) {
             NetworkUsage usage = new NetworkUsage(network, tx);
             InUseCheck.check("network", Names.of(network), usage.services(), List.of());
+            InUseCheck.checkRollbackTargets("network", Names.of(network), tx, usage::isUsedBy);
             InUseCheck.check("network", Names.of(network), "container", usage.containers());
             removeNetwork(network);
         }

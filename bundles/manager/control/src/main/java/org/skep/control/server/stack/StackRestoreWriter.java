@@ -1,22 +1,30 @@
 package org.skep.control.server.stack;
 
-import java.time.Instant;
+import com.google.protobuf.Message;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import org.skep.control.Stacks;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.skep.api.network.PredefinedNetworks;
+import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
+import org.skep.control.server.content.ContentReference;
+import org.skep.control.server.content.StoredContent;
+import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.status.ServiceState;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
+import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.Service;
-import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
+import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
-import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
-import org.skep.store.Revisions;
+import org.skep.protocol.stack.StackSpec;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.volume.VolumeLease;
 
@@ -26,55 +34,101 @@ import org.skep.store.volume.VolumeLease;
  *
  * @param saved the stack in the backup
  */
-public record StackRestoreWriter(StackMembers saved, Transaction tx, StackDeployment deployment) {
+record StackRestoreWriter(StackMembers saved) {
+    /** Returns the objects that were serving, without the networks that every swarm creates itself. */
+    StackSpec objects() {
+        Map<StackObjects.Key, Message> objects = StackObjects.serving(saved);
+        objects.values()
+                .removeIf(object -> object instanceof NetworkSpec network
+                        && (network.getIngress() || network.getAnnotations().containsLabels(PredefinedNetworks.LABEL)));
+        return StackObjects.toSpec(objects);
+    }
 
-    public void write(List<ServiceSpec> services, Requester by, Instant now) {
-        ReleaseWriter releases = new ReleaseWriter(saved.stack(), tx, now);
-        boolean hadCanaries = releases.hasCanaries();
-        // The command of a one-off service must not run again.
-        List<ServiceSpec> restored = services.stream()
-                .filter(spec -> !spec.getAnnotations().containsLabels(Stacks.ONE_OFF_LABEL))
-                .toList();
-        new StackPruner(new StackMembers(saved.stack(), tx), tx, deployment::addChange)
-                .removeServicesExcept(restored.stream()
-                        .map(spec -> spec.getAnnotations().getName())
-                        .collect(Collectors.toSet()));
-        deployment.deployServices(restored, /* rollback= */ true);
+    List<StackChange> write(Transaction tx, Consumer<StackDeployment> prepared, ServiceWriter services, Requester by) {
+        StackDeployment deployment = new StackDeployment(saved.stack(), tx, services, by);
+        if (saved.stack().equals(StackMembers.ANY_STACK)) {
+            return deployment.apply(
+                    prepared, withVersions(tx, deployment), key -> false, StackDeployment.Mode.DEPLOY_WITHOUT_RETRY);
+        }
+        ReleaseWriter release =
+                new ReleaseWriter(saved.stack(), tx, services.clock().instant());
+        StackSpec objects = withVersions(tx, deployment);
+        Set<StackObjects.Key> kept = StackObjects.of(objects).keySet();
+        List<StackChange> changes = deployment.apply(
+                prepared, objects, key -> key.isService() && !kept.contains(key), StackDeployment.Mode.ROLLBACK);
+
         // In a rolling update, the code that damaged the data would run on the restored data.
-        deployment.changes().stream()
-                .filter(StackChange::getRestarts)
-                .flatMap(change -> tx.tasks().ofService(change.getId()).stream())
+        changes.stream()
+                .flatMap(change -> tx.services().get(change.getId()).stream()
+                        .flatMap(service -> tx.tasks().ofService(service.getId()).stream()
+                                .filter(task -> change.getRestarts()
+                                        || !service.hasJobStatus() && Outdated.test(task, service, tx.nodes()::get))))
                 .toList()
                 .forEach(task -> tx.update(
                         task.toBuilder().setDesiredState(TaskState.REMOVE).build()));
-        saved.services().forEach(this::restoreCompletedSteps);
-        saved.view().volumes().all().stream().filter(Volume::hasPendingRestore).forEach(this::awaitData);
+        saved.services().forEach(service -> restoreCompletedSteps(tx, service));
+        saved.view().volumes().all().stream()
+                .filter(Volume::hasPendingRestore)
+                .forEach(volume -> awaitData(tx, volume));
+
         // As after any other rollback, a Git repository must not deploy its newest commit again.
         restoredRevision()
-                .ifPresent(revision -> releases.begin(
-                        Revision.newBuilder()
-                                .setStack(revision.getStack().toBuilder().clearRollbackOnFailure())
-                                .setBy(by)
+                .ifPresent(revision -> release.restore(
+                        StackOperations.revision(
+                                        revision.getStack().toBuilder()
+                                                .clearRollbackOnFailure()
+                                                .build(),
+                                        by,
+                                        revision.getRelease().getCommit())
                                 .setRollbackTo(revision.getNumber()),
-                        revision.getRelease().getCommit(),
-                        deployment.changes(),
-                        hadCanaries));
+                        changes));
+        return changes;
+    }
+
+    /** Gives each service the content that the service had, which may be older than the newest content. */
+    private StackSpec withVersions(Transaction tx, StackDeployment deployment) {
+        StackSpec objects = objects();
+        return objects.toBuilder()
+                .clearServices()
+                .addAllServices(objects.getServicesList().stream()
+                        .map(service -> ContentKind.withAllVersions(
+                                service, (kind, use) -> restoreVersion(tx, deployment, kind, use)))
+                        .toList())
+                .build();
+    }
+
+    private String restoreVersion(
+            Transaction tx, StackDeployment deployment, ContentKind<?> kind, ContentReference use) {
+        ContentReader<?> backup = new ContentReader<>(kind, saved.view());
+        Optional<StoredContent> old = backup.version(use.id()).filter(version -> !backup.isUpToDate(version.id()));
+        if (old.isEmpty() || !saved.includes(backup.find(use.name()).annotations())) {
+            return "";
+        }
+        ContentReader<?> current = new ContentReader<>(kind, tx);
+        return current.firstVersions().named(use.name()).stream()
+                .flatMap(first -> current.versions(first).stream())
+                .filter(old.get()::hasContentOf)
+                .map(StoredContent::id)
+                .findFirst()
+                .orElseGet(() -> deployment.deployContent(
+                        kind,
+                        backup.find(use.name()).annotations(),
+                        old.get().data(),
+                        old.get().templating()));
     }
 
     /** If services of the backup were rolled back, the stack does not run the revision of an unsuccessful release. */
     private Optional<Revision> restoredRevision() {
-        List<Revision> newestFirst = Revisions.of(saved.view(), Revisions.ofStack(saved.stack()));
         boolean rolledBack = saved.services().stream()
-                .anyMatch(service ->
-                        ServiceState.isRollback(service.getUpdateStatus().getState()));
-        return newestFirst.stream()
-                .filter(revision -> rolledBack && revision.getRelease().getResult() == StackRelease.Result.SUCCEEDED)
-                .findFirst()
-                .or(() -> newestFirst.stream().findFirst());
+                .anyMatch(service -> SpecsInUse.isUnfinished(service)
+                        || ServiceState.isRollback(service.getUpdateStatus().getState()));
+        return ReleaseHistory.find(saved.view(), saved.stack()).map(history -> history.previous()
+                .filter(previous -> rolledBack && !history.isNewestServing(saved.view()))
+                .orElse(history.newest()));
     }
 
     /** The restored data lacks the later migrations, so a rollback to a later revision must not skip its steps. */
-    private void restoreCompletedSteps(Service inBackup) {
+    private static void restoreCompletedSteps(Transaction tx, Service inBackup) {
         tx.services().named(Names.of(inBackup)).filter(Service::hasPreStart).ifPresent(service -> {
             Service.Builder changed = service.toBuilder();
             changed.getPreStartBuilder()
@@ -84,7 +138,7 @@ public record StackRestoreWriter(StackMembers saved, Transaction tx, StackDeploy
         });
     }
 
-    private void awaitData(Volume inBackup) {
+    private static void awaitData(Transaction tx, Volume inBackup) {
         Volume volume = ReferenceResolver.volume(tx, Names.of(inBackup));
         VolumeLease.requireIdle(volume);
         // A search could select data that the user has not agreed to replace.

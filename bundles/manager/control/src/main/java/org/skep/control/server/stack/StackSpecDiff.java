@@ -1,17 +1,12 @@
 package org.skep.control.server.stack;
 
 import com.google.protobuf.Message;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Objects;
 import java.util.stream.Stream;
-import org.skep.protocol.Annotations;
-import org.skep.protocol.ConfigSpec;
-import org.skep.protocol.NetworkSpec;
-import org.skep.protocol.SecretSpec;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
@@ -22,33 +17,14 @@ final class StackSpecDiff {
     private StackSpecDiff() {}
 
     static List<StackChange> between(StackSpec before, StackSpec after) {
-        return Stream.of(
-                        of("network", before.getNetworksList(), after.getNetworksList(), NetworkSpec::getAnnotations),
-                        of("volume", before.getVolumesList(), after.getVolumesList(), VolumeSpec::getAnnotations),
-                        of("secret", before.getSecretsList(), after.getSecretsList(), SecretSpec::getAnnotations),
-                        of("config", before.getConfigsList(), after.getConfigsList(), ConfigSpec::getAnnotations),
-                        of("service", before.getServicesList(), after.getServicesList(), ServiceSpec::getAnnotations))
-                .flatMap(Function.identity())
+        Map<StackObjects.Key, Message> old = StackObjects.of(before);
+        Map<StackObjects.Key, Message> now = StackObjects.of(after);
+        return Stream.concat(now.keySet().stream(), old.keySet().stream())
+                .distinct()
+                .filter(key -> !Objects.equals(old.get(key), now.get(key)))
+                .sorted(Comparator.comparing(key -> StackObjects.NOUNS.indexOf(key.noun())))
+                .map(key -> change(key.noun(), key.name(), old.get(key), now.get(key)))
                 .toList();
-    }
-
-    private static <T extends Message> Stream<StackChange> of(
-            String noun, List<T> before, List<T> after, Function<T, Annotations> annotations) {
-        Map<String, T> old = byName(before, annotations);
-        Map<String, T> now = byName(after, annotations);
-        return Stream.concat(
-                now.entrySet().stream()
-                        .filter(entry -> !entry.getValue().equals(old.get(entry.getKey())))
-                        .map(entry -> change(noun, entry.getKey(), old.get(entry.getKey()), entry.getValue())),
-                old.entrySet().stream()
-                        .filter(entry -> !now.containsKey(entry.getKey()))
-                        .map(entry -> change(noun, entry.getKey(), entry.getValue(), null)));
-    }
-
-    private static <T> Map<String, T> byName(List<T> specs, Function<T, Annotations> annotations) {
-        Map<String, T> byName = new LinkedHashMap<>();
-        specs.forEach(spec -> byName.put(annotations.apply(spec).getName(), spec));
-        return byName;
     }
 
     private static StackChange change(String noun, String name, Message before, Message after) {

@@ -16,6 +16,7 @@ import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.secret.ContentOperations;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceOperations;
+import org.skep.control.server.stack.StackOperations;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Cluster;
@@ -44,10 +45,12 @@ class BackupOperationsTest {
             new ServiceOperations(manager.access, new PlacementStrategyRegistry(), manager.drivers);
     private final BackupOperations backups = new BackupOperations(
             manager.access,
-            networks,
-            new VolumeOperations(manager.access, manager.drivers),
-            new PlacementStrategyRegistry(),
-            manager.drivers);
+            new StackOperations(
+                    manager.access,
+                    networks,
+                    new VolumeOperations(manager.access, manager.drivers),
+                    new PlacementStrategyRegistry(),
+                    manager.drivers));
 
     private RestoreObjectsRequest.Builder backup;
 
@@ -164,7 +167,7 @@ class BackupOperationsTest {
         services.remove("shop_old");
         services.create(inStack("shop_new"), ANN);
         assertThat(restore(false))
-                .containsExactly("CREATE volume shop_data", "REMOVE service shop_new", "CREATE service shop_old");
+                .containsExactly("REMOVE service shop_new", "CREATE volume shop_data", "CREATE service shop_old");
         assertThat(manager.store
                         .view()
                         .volumes()

@@ -165,7 +165,7 @@ class ServiceOperationsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UPDATING, true", "ROLLBACK_STARTED, true", "PAUSED, false", "COMPLETED, false"})
+    @CsvSource({"UPDATING, true", "ROLLBACK_STARTED, true", "PAUSED, true", "COMPLETED, false"})
     void scalingDoesNotInterruptUpdate(UpdateStatus.UpdateState state, boolean continues) {
         Service old = services.create(spec("web"), ANN);
         services.update(old.getId(), version(old), withImage(old.getSpec(), "nginx:2"), ANN);

@@ -75,7 +75,7 @@ class ReleaseReconcilerTest {
     private void deploy(String commit, boolean rollbackOnFailure, ServiceSpec.Builder... services) {
         StackSpec.Builder stack = StackSpec.newBuilder().setRollbackOnFailure(rollbackOnFailure);
         Stream.of(services).forEach(stack::addServices);
-        stacks.deploy(new DeployRequest("shop", stack.build(), false, ANN, 0, commit), false);
+        stacks.deploy(new DeployRequest("shop", stack.build(), false, ANN, commit), false);
     }
 
     /** Gives each service a running task of its current specification, and completes its update. */

@@ -113,7 +113,7 @@ class ServiceExtensionsTest {
 
     private void deploy(boolean prune, boolean dryRun, ServiceSpec... specs) {
         StackSpec stack = StackSpec.newBuilder().addAllServices(List.of(specs)).build();
-        stacks.deploy(new DeployRequest("shop", stack, prune, ANN, 0), dryRun);
+        stacks.deploy(new DeployRequest("shop", stack, prune, ANN), dryRun);
     }
 
     @Test

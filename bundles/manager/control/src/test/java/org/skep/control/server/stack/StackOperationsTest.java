@@ -42,6 +42,7 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.store.Kind;
+import org.skep.store.SpecsInUse;
 import org.skep.store.testing.ManualLoops;
 
 /** Tests the lifecycle of a stack with a service, a network and a config. */
@@ -89,7 +90,7 @@ class StackOperationsTest {
     }
 
     private List<String> deploy(StackSpec spec, boolean prune) {
-        return describeChanges(stacks.deploy(new DeployRequest("shop", spec, prune, ANN, 0), false));
+        return describeChanges(stacks.deploy(new DeployRequest("shop", spec, prune, ANN), false));
     }
 
     private List<String> deploy(StackSpec spec) {
@@ -227,7 +228,7 @@ class StackOperationsTest {
     }
 
     private String effectiveImage(String name) {
-        ServiceSpec spec = UpdateHolds.effectiveSpec(service(name));
+        ServiceSpec spec = SpecsInUse.effective(service(name));
         return spec.getTask().getContainer().getImage();
     }
 
@@ -291,10 +292,12 @@ class StackOperationsTest {
         long before = manager.store.entries();
 
         assertThat(deploy(autoscaledShop(2))).isEmpty();
+        assertThat(manager.store.entries()).isEqualTo(before);
+        Service scaled = web();
         assertThat(deploy(autoscaledShop(3))).isEmpty();
 
         assertThat(webReplicas()).isEqualTo(5);
-        assertThat(manager.store.entries()).isEqualTo(before);
+        assertThat(web()).isEqualTo(scaled);
     }
 
     @Test
@@ -335,7 +338,7 @@ class StackOperationsTest {
         long before = manager.store.entries();
         StackSpec other = shop("two", service("shop_web", spec -> {}));
 
-        assertThat(describeChanges(stacks.deploy(new DeployRequest("shop", other, false, ANN, 0), true)))
+        assertThat(describeChanges(stacks.deploy(new DeployRequest("shop", other, false, ANN), true)))
                 .containsExactly("UPDATE shop_conf", "UPDATE shop_web restarts");
 
         assertThat(manager.store.entries()).isEqualTo(before);

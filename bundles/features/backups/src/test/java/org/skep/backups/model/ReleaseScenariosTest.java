@@ -1,0 +1,313 @@
+package org.skep.backups.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.backups.model.Shop.ADMIN;
+import static org.skep.backups.model.Shop.LIMITED;
+import static org.skep.backups.model.ShopFiles.STACK;
+import static org.skep.backups.model.ShopFiles.WEB;
+import static org.skep.control.server.ManagerFixture.assertRefused;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.api.command.ListOptions;
+import org.skep.api.stack.StackSource;
+import org.skep.backups.SampleServices;
+import org.skep.backups.repository.BackupContent;
+import org.skep.control.LeaderStub;
+import org.skep.control.server.ManagerFixture;
+import org.skep.control.server.content.ContentMethods;
+import org.skep.git.GitSecrets;
+import org.skep.git.GitStackSource;
+import org.skep.git.SyncController;
+import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Mount;
+import org.skep.protocol.RestartPolicy;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskSpec;
+import org.skep.protocol.revision.Revision;
+import org.skep.protocol.revision.StackRelease;
+import org.skep.protocol.revision.StackRelease.Result;
+import org.skep.protocol.stack.StackSpec;
+import org.skep.shell.commands.testing.FakeSession;
+import org.skep.store.Revisions;
+import org.skep.store.SpecsInUse;
+
+/** The combinations that the random sequences of {@link ReleaseModelTest} do not reach, or reach rarely. */
+class ReleaseScenariosTest {
+    private static final Facts FIRST =
+            Facts.NONE.with(Key.IMAGE, "good1").with(Key.CONFIG, "config1").with(Key.SECRET, "secret1");
+    private static final Facts CANARY = FIRST.with(Key.IMAGE, "good2").with(Key.CANARY, "1");
+
+    private final SimulatedRepository repository = new SimulatedRepository(this::deployCommit);
+    private Shop shop;
+
+    @BeforeEach
+    void start() throws IOException, InterruptedException {
+        shop = new Shop(new SyncController(repository, repository));
+    }
+
+    @AfterEach
+    void close() {
+        shop.close();
+    }
+
+    private void deployCommit(String user) {
+        shop.deploy(user, ShopFiles.stack(FIRST), false, repository.commit);
+    }
+
+    private void deploy(Facts files) throws InterruptedException {
+        deploy(ADMIN, ShopFiles.stack(files));
+    }
+
+    private void deploy(String user, StackSpec.Builder stack) throws InterruptedException {
+        shop.deploy(user, stack, true, "");
+        shop.swarm.settle();
+    }
+
+    private void rollBack() throws InterruptedException {
+        shop.rollBackStack(ADMIN);
+        shop.swarm.settle();
+    }
+
+    private StackRelease release() {
+        return shop.history().get(0).getRelease();
+    }
+
+    private void setFeatureLevel(int level) {
+        shop.swarm.store.write(tx -> tx.update(
+                tx.cluster().orElseThrow().toBuilder().setFeatureLevel(level).build()));
+    }
+
+    private static StackSpec.Builder withWeb(Facts files, Consumer<ServiceSpec.Builder> change) {
+        StackSpec.Builder stack = ShopFiles.stack(files);
+        change.accept(stack.getServicesBuilder(0));
+        return stack;
+    }
+
+    private static void mountHost(ServiceSpec.Builder service) {
+        service.getTaskBuilder()
+                .getContainerBuilder()
+                .addMountsBuilder()
+                .setType(Mount.Type.BIND)
+                .setSource("/")
+                .setTarget("/host");
+    }
+
+    @Test
+    void servingRevisionOutlastsManyUnpromotedReleases() throws InterruptedException {
+        deploy(FIRST);
+        List<Task> tasks = shop.tasks(WEB);
+        for (int number = 2; number < 25; number++) {
+            deploy(CANARY.with(Key.IMAGE, "good" + number).with(Key.CONFIG, "config" + number));
+        }
+        assertThat(shop.history()).hasSize(Revisions.MAX_REVISIONS + 1);
+
+        rollBack();
+
+        assertThat(shop.tasks(WEB)).isEqualTo(tasks);
+        assertThat(shop.history().get(0).getRollbackTo()).isEqualTo(1);
+    }
+
+    @Test
+    void historyWithoutRecordsSkipsTheRejectedCanary() throws InterruptedException {
+        setFeatureLevel(FeatureLevel.RELEASES);
+        deploy(FIRST);
+        deploy(CANARY);
+        shop.rollBackWeb(ADMIN);
+        shop.swarm.settle();
+        deploy(CANARY.with(Key.IMAGE, "good3").with(Key.API, "api"));
+        assertThat(shop.history()).noneMatch(Revision::hasRecord);
+        setFeatureLevel(FeatureLevel.KNOWN);
+        deploy(CANARY.with(Key.IMAGE, "good4").with(Key.API, "api"));
+
+        rollBack();
+
+        assertThat(shop.swarm.runningImages(WEB)).containsExactly("app:good1", "app:good1");
+        assertThat(shop.tasks("shop_api")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.RELEASES, FeatureLevel.KNOWN})
+    void automaticRollbackGivesALimitedUserNoHostAccess(int level) throws InterruptedException {
+        setFeatureLevel(level);
+        deploy(FIRST.with(Key.AGENT, "agent"));
+        shop.as(LIMITED).call(leader -> leader.removeService(LeaderStub.reference("shop_agent")));
+        deploy(LIMITED, ShopFiles.stack(CANARY).setRollbackOnFailure(true));
+        shop.updateContent(LIMITED, ContentMethods.CONFIGS, "shop_job", "script of ci");
+
+        shop.rollBackWeb(LIMITED);
+        shop.swarm.settle();
+
+        assertThat(release().getResult()).isNotEqualTo(Result.IN_PROGRESS);
+        assertThat(shop.swarm.view().services().named("shop_agent")).isEmpty();
+    }
+
+    @Test
+    void limitedUserCannotChangeThePrivilegedRevisionBehindACanary() throws InterruptedException {
+        deploy(ADMIN, withWeb(FIRST.with(Key.CANARY, "1"), ReleaseScenariosTest::mountHost));
+        shop.updateWeb(
+                LIMITED, web -> web.getTaskBuilder().getContainerBuilder().clearMounts());
+        shop.swarm.settle();
+
+        assertRefused(
+                "FORBIDDEN",
+                "bind mount",
+                () -> shop.updateContent(LIMITED, ContentMethods.CONFIGS, "shop_config", "script of ci"));
+        assertRefused(
+                "FORBIDDEN",
+                "bind mount",
+                () -> shop.updateWeb(LIMITED, web -> web.getAnnotationsBuilder().putLabels("a", "b")));
+    }
+
+    @Test
+    void rollbackToHostAccessDropsTheChangesOfTasks() throws InterruptedException {
+        deploy(ADMIN, withWeb(FIRST, ReleaseScenariosTest::mountHost));
+        TaskSpec privileged = shop.web().getSpec().getTask();
+        deploy(FIRST);
+        shop.updateWeb(
+                LIMITED, web -> web.getTaskBuilder().getContainerBuilder().addArgs("of ci"));
+        shop.swarm.settle();
+
+        rollBack();
+
+        assertThat(shop.web().getSpec().getTask()).isEqualTo(privileged);
+    }
+
+    @Test
+    void unchangedFilesRetryAnUpdateThatStoppedTheOldTask() throws InterruptedException {
+        Consumer<ServiceSpec.Builder> stopFirst =
+                web -> web.clearUpdate().getReplicatedBuilder().setReplicas(1);
+        deploy(ADMIN, withWeb(FIRST, stopFirst));
+        StackSpec.Builder files = withWeb(FIRST.with(Key.IMAGE, "good2"), stopFirst);
+        shop.swarm.agents.failingImages.add("app:good2");
+        deploy(ADMIN, files);
+        shop.swarm.advance(Duration.ofMinutes(20));
+        String reason = release().getReason();
+
+        deploy(ADMIN, files);
+        assertThat(release().getReason()).contains("update paused").isNotEqualTo(reason);
+        assertThat(SpecsInUse.stable(shop.web())
+                        .getSpec()
+                        .getTask()
+                        .getContainer()
+                        .getImage())
+                .isEqualTo("app:good1");
+
+        shop.swarm.agents.failingImages.clear();
+        deploy(ADMIN, files);
+        assertThat(release().getResult()).isEqualTo(Result.SUCCEEDED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unchangedFilesRetryANewServiceOrJob(boolean job) throws InterruptedException {
+        ServiceSpec.Builder added = ShopFiles.service("shop_added", "added").clearUpdate();
+        if (job) {
+            added.getReplicatedJobBuilder().setMaxConcurrent(1).setTotalCompletions(1);
+            added.getTaskBuilder().getRestartBuilder().setCondition(RestartPolicy.RestartCondition.NONE);
+        }
+        shop.swarm.agents.failingImages.add("app:added");
+        deploy(ADMIN, ShopFiles.stack(FIRST).addServices(added));
+        shop.swarm.advance(Duration.ofMinutes(20));
+        assertThat(release().getResult()).isEqualTo(Result.FAILED);
+
+        shop.swarm.agents.failingImages.clear();
+        deploy(ADMIN, ShopFiles.stack(FIRST).addServices(added));
+
+        assertThat(release().getResult()).isEqualTo(Result.SUCCEEDED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"good2", "crash2", "badstep2", "pruned"})
+    void objectsOfTheOldRevisionStayUntilAReleaseSucceeds(String image) throws InterruptedException {
+        LeaderStub admin = shop.as(ADMIN);
+        admin.call(leader -> leader.createNetwork(ManagerFixture.network("shared")));
+        admin.call(leader -> leader.createSecret(ShopFiles.secret("shop_token", "token")));
+        admin.call(leader -> leader.createSecret(ShopFiles.secret("shop_users", "ann:password")));
+        deploy(
+                ADMIN,
+                withWeb(
+                        FIRST.with(Key.IMAGE, "good-token").with(Key.AUTH, "shop_users"),
+                        web -> web.getTaskBuilder().addNetworksBuilder().setTarget("shared")));
+        List<Runnable> removals = List.of(
+                () -> admin.call(leader -> leader.removeNetwork(LeaderStub.reference("shared"))),
+                () -> admin.call(leader -> leader.removeSecret(LeaderStub.reference("shop_token"))),
+                () -> admin.call(leader -> leader.removeSecret(LeaderStub.reference("shop_users"))));
+        shop.swarm.agents.failingImages.add("app:pruned");
+
+        deploy(
+                ADMIN,
+                image.equals("pruned")
+                        ? ShopFiles.stack(FIRST.with(Key.API, image)).removeServices(0)
+                        : ShopFiles.stack(CANARY.with(Key.IMAGE, image)));
+        removals.forEach(removal -> assertRefused("IN_USE", WEB, removal::run));
+
+        deploy(FIRST);
+        removals.forEach(Runnable::run);
+    }
+
+    @Test
+    void routeWithAMissingOrUnusableSecretIsRefused() {
+        assertRefused("NOT_FOUND", "use the full name, shop_secret", () -> deploy(FIRST.with(Key.AUTH, "secret")));
+        assertRefused("SECRET_UNUSABLE", "line 1", () -> deploy(FIRST.with(Key.AUTH, "shop_secret")));
+        for (String secret : List.of("missing", "shop_secret")) {
+            assertRefused(
+                    secret.equals("missing") ? "NOT_FOUND" : "SECRET_UNUSABLE",
+                    "the certificate of route a.test",
+                    () -> deploy(ADMIN, withWeb(FIRST, web -> web.getAnnotationsBuilder()
+                            .putLabels("skep.route", "a.test:80,tls=secret:" + secret))));
+        }
+    }
+
+    @Test
+    void restoreRefusesATakenRouteAndSuspendsTheRepository() throws InterruptedException {
+        GitStackSource source = new GitStackSource(shop.git, repository, repository);
+        repository.commit = "c1";
+        source.deploy(
+                new StackSource.Request(STACK, Map.of("--git", "https://git.test/shop"), List.of(), true, true),
+                new FakeSession());
+        shop.swarm.settle();
+        BackupContent backup = shop.swarm.backUp();
+        shop.swarm.stacks.remove(STACK);
+        ServiceSpec.Builder other = SampleServices.service("other", "app:1");
+        ShopFiles.setRoutes(other, FIRST);
+        shop.swarm.deploy(other);
+        assertThat(source.list(new ListOptions()).stacks()).isEmpty();
+
+        assertRefused("ROUTE_TAKEN", "service other", () -> shop.restoreStack(ADMIN, backup));
+
+        shop.swarm.services.remove("other");
+        shop.restoreStack(ADMIN, backup);
+        shop.swarm.settle();
+        assertThat(source.list(new ListOptions()).columns().stream()
+                        .map(column -> String.valueOf(column.value().apply(STACK))))
+                .contains("c1", "suspended");
+    }
+
+    @Test
+    void secretOfARepositoryCannotBeRemoved() throws InterruptedException {
+        shop.swarm.extensions.secrets().plugins().add("git", new GitSecrets(shop.git));
+        shop.as(ADMIN).call(leader -> leader.createSecret(ShopFiles.secret("shop_git", "token")));
+        new GitStackSource(shop.git, repository, repository)
+                .deploy(
+                        new StackSource.Request(
+                                STACK,
+                                Map.of("--git", "https://git.test/shop", "--git-secret", "shop_git"),
+                                List.of(),
+                                true,
+                                true),
+                        new FakeSession());
+
+        assertRefused("IN_USE", "the Git deploy of stack shop", () -> shop.as(ADMIN)
+                .call(leader -> leader.removeSecret(LeaderStub.reference("shop_git"))));
+    }
+}

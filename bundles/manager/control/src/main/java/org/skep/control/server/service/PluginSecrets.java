@@ -1,0 +1,147 @@
+package org.skep.control.server.service;
+
+import com.google.protobuf.ByteString;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.swarm.SecretReferences;
+import org.skep.api.swarm.SecretReferences.Use;
+import org.skep.api.swarm.SecretValue;
+import org.skep.control.Stacks;
+import org.skep.control.plugin.PluginServices;
+import org.skep.control.server.InUseCheck;
+import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
+import org.skep.protocol.ServiceSpec;
+import org.skep.store.SpecsInUse;
+import org.skep.store.View;
+
+/** Protects the secrets that plug-ins read. Do not call this class inside a store transaction. */
+public record PluginSecrets(PluginServices<SecretReferences> plugins) {
+    /** Returns the users of each secret, given the services that remain. */
+    public Map<String, List<String>> users(Stream<ServiceSpec> services) {
+        List<ServiceSpec> specs = services.toList();
+        return plugins.all().stream()
+                .flatMap(plugin ->
+                        plugin.start(references -> allUses(references, specs).toList()).getOrCancel().stream())
+                .collect(Collectors.groupingBy(Use::secret, Collectors.mapping(Use::user, Collectors.toList())));
+    }
+
+    /** @throws SkepException {@code IN_USE} */
+    public void checkUnused(List<String> secrets, Stream<ServiceSpec> services) {
+        Map<String, List<String>> users = secrets.isEmpty() ? Map.of() : users(services);
+        for (String secret : secrets) {
+            InUseCheck.checkUsers(
+                    "secret",
+                    secret,
+                    users.getOrDefault(secret, List.of()).stream().distinct().toList());
+        }
+    }
+
+    /** Checks new content against the present uses of the secrets. */
+    public void checkContent(View view, Map<String, ByteString> written) {
+        Map<String, ByteString> changed = new HashMap<>(written);
+        changed.entrySet().removeIf(entry -> stored(view, entry.getKey()).equals(Optional.of(entry.getValue())));
+        if (!changed.isEmpty()) {
+            List<ServiceSpec> specs = SpecsInUse.required(view).toList();
+            call(references -> allUses(references, specs)
+                    .filter(use -> changed.containsKey(use.secret()))
+                    .forEach(use -> check(use, changed.get(use.secret()))));
+        }
+    }
+
+    /** @param written the secrets that the same change creates or updates */
+    public void checkNewReferences(View view, List<ServiceSpec> specs, Map<String, ByteString> written) {
+        Function<String, Optional<ByteString>> content =
+                name -> Optional.ofNullable(written.get(name)).or(() -> stored(view, name));
+        for (ServiceSpec spec : specs) {
+            List<ServiceSpec> before = view
+                    .services()
+                    .named(spec.getAnnotations().getName())
+                    .stream()
+                    .flatMap(SpecsInUse::required)
+                    .toList();
+            if (options(spec).isEmpty()
+                    || before.stream().map(PluginSecrets::options).anyMatch(options(spec)::equals)) {
+                continue;
+            }
+            call(references -> {
+                Set<List<String>> known = uses(references, before)
+                        .map(use -> List.of(use.secret(), use.user()))
+                        .collect(Collectors.toSet());
+                uses(references, List.of(spec))
+                        .filter(use -> !known.contains(List.of(use.secret(), use.user())))
+                        .forEach(use ->
+                                check(use, content.apply(use.secret()).orElseThrow(() -> missing(use, spec, content))));
+            });
+        }
+    }
+
+    /** Runs a call for a rollback, which a faulty plug-in must not block. Returns empty after such a fault. */
+    public static <T> Optional<T> unlessFaulty(Supplier<T> call) {
+        try {
+            return Optional.of(call.get());
+        } catch (SkepException e) {
+            if (!e.code().equals("PLUGIN_FAILED")) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private void call(Consumer<SecretReferences> check) {
+        plugins.all().forEach(plugin -> plugin.start(references -> {
+                    check.accept(references);
+                    return references;
+                })
+                .getOrCancel());
+    }
+
+    private static Stream<Use> allUses(SecretReferences references, List<ServiceSpec> specs) {
+        return Stream.concat(references.ofResources().stream(), uses(references, specs));
+    }
+
+    private static Stream<Use> uses(SecretReferences references, List<ServiceSpec> specs) {
+        return specs.stream().flatMap(spec -> references.ofService(new SpecDefinition(spec)).stream());
+    }
+
+    private static Map<String, String> options(ServiceSpec spec) {
+        Map<String, String> labels = new HashMap<>(spec.getAnnotations().getLabelsMap());
+        labels.keySet().removeIf(label -> !label.startsWith(LimitedOptions.LABEL_PREFIX));
+        return labels;
+    }
+
+    private static Optional<ByteString> stored(View view, String name) {
+        ContentReader<?> secrets = new ContentReader<>(ContentKind.SECRET, view);
+        return secrets.firstVersions().named(name).map(first -> secrets.newest(first)
+                .data());
+    }
+
+    private static void check(Use use, ByteString content) {
+        use.problem().apply(new SecretValue(content.toStringUtf8())).ifPresent(problem -> {
+            throw SkepException.user(
+                    "SECRET_UNUSABLE",
+                    use.user() + " cannot use secret " + use.secret() + ": " + problem,
+                    "nothing has changed; correct the content of the secret");
+        });
+    }
+
+    private static SkepException missing(Use use, ServiceSpec spec, Function<String, Optional<ByteString>> content) {
+        String inStack = Stacks.nameOf(spec.getAnnotations()) + "_" + use.secret();
+        return SkepException.state(
+                ErrorCodes.NOT_FOUND,
+                use.user() + ": no such secret: " + use.secret(),
+                content.apply(inStack).isPresent()
+                        ? "use the full name, " + inStack
+                        : "create the secret first; see \"secret ls\"");
+    }
+}

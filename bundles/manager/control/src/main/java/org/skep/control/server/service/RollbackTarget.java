@@ -1,0 +1,89 @@
+package org.skep.control.server.service;
+
+import java.util.function.UnaryOperator;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.placement.Outdated;
+import org.skep.store.SpecsInUse;
+import org.skep.store.Transaction;
+import org.skep.store.View;
+
+/**
+ * Keeps a service's previous specification on the revision that was serving when an unfinished update began, together
+ * with the changes that are independent of that update.
+ */
+public final class RollbackTarget {
+    private RollbackTarget() {}
+
+    /** Returns the service with the specification that a rollback of the next change must restore. */
+    public static Service serving(View view, Service service) {
+        return isPending(view, service) ? SpecsInUse.stable(service) : service;
+    }
+
+    static boolean isPending(View view, Service service) {
+        return SpecsInUse.isUnfinished(service) && !hasTakenOver(view, service);
+    }
+
+    /** Whether all tasks run the current specification. Commands may return before the leader ends the update. */
+    public static boolean hasTakenOver(View view, Service service) {
+        return !SpecsInUse.keepsOldTasks(service)
+                && !service.getUpdateStatus().hasChecks()
+                && view.tasks().ofService(service.getId()).stream()
+                        .filter(task -> task.getDesiredStateValue() <= TaskState.RUNNING_VALUE)
+                        .allMatch(task -> task.getStatus().getState() == TaskState.RUNNING
+                                && !Outdated.test(task, service, view.nodes()::get));
+    }
+
+    static void set(Service.Builder changed, Service target) {
+        changed.setPreviousSpec(target.getSpec()).setPreviousSpecVersion(target.getSpecVersion());
+    }
+
+    /**
+     * Applies a change that replaces no tasks to the target too.
+     *
+     * @param independent false for a deploy, whose changes belong to the release, apart from the number of replicas
+     */
+    static void amend(Service.Builder changed, ServiceSpec from, boolean independent) {
+        ServiceSpec to = changed.getSpec();
+        change(changed, old -> {
+            ServiceSpec target = independent ? SpecMerge.carry(from, old, to) : old;
+            return to.hasReplicated()
+                    ? target.toBuilder().setReplicated(to.getReplicated()).build()
+                    : target;
+        });
+    }
+
+    /** Gives the target a new version of a secret or config, unless the update changes only that secret or config. */
+    public static Service changeContent(Transaction tx, Service service, UnaryOperator<ServiceSpec> newVersion) {
+        if (!isPending(tx, service)
+                || !ServiceSpecUpdater.tasksDiffer(
+                        newVersion.apply(SpecsInUse.stable(service).getSpec()), newVersion.apply(service.getSpec()))) {
+            return service;
+        }
+        Service.Builder changed = service.toBuilder();
+        change(changed, newVersion);
+        if (!changed.build().equals(service)) {
+            tx.update(changed.build());
+        }
+        return tx.services().get(service.getId()).orElseThrow();
+    }
+
+    /** Ensures that only a command with a revision number returns to the specification that was just replaced. */
+    public static void forget(Transaction tx, String id) {
+        Service service = tx.services().get(id).orElseThrow();
+        Service.Builder changed = service.toBuilder();
+        set(changed, service);
+        tx.update(changed.build());
+    }
+
+    /** Changes all specifications of the service except the current specification. */
+    public static void change(Service.Builder service, UnaryOperator<ServiceSpec> change) {
+        if (service.hasPreviousSpec()) {
+            service.setPreviousSpec(change.apply(service.getPreviousSpec()));
+        }
+        if (service.hasRetainedSpec()) {
+            service.setRetainedSpec(change.apply(service.getRetainedSpec()));
+        }
+    }
+}

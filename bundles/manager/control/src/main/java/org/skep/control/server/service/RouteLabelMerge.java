@@ -1,0 +1,88 @@
+package org.skep.control.server.service;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.protocol.Annotations;
+import org.skep.protocol.LegacyRoutePorts;
+import org.skep.protocol.TaskPorts;
+
+/**
+ * Merges the label of routes by address and by option, so that one change does not drop the password of another change.
+ * The core does this, because a rollback must work while the plug-in is stopped.
+ */
+final class RouteLabelMerge {
+    private static final Pattern SHORT_FORM = Pattern.compile("([^=/:]*)(/[^=:]*)?(?::(.*))?");
+
+    private RouteLabelMerge() {}
+
+    /** Returns the merged annotations with the merged routes, and with the task ports of the resulting labels. */
+    static Annotations apply(Annotations merged, Versions<Annotations> all) {
+        String routes = all.map(labels -> labels.getLabelsOrDefault(LegacyRoutePorts.LABEL, ""))
+                .merge(texts -> String.join(
+                        " ",
+                        Versions.mergeLists(
+                                texts.map(RouteLabelMerge::routes),
+                                RouteLabelMerge::address,
+                                false,
+                                RouteLabelMerge::mergeRoute)));
+        Annotations.Builder result = merged.toBuilder().clearTaskPorts().removeLabels(LegacyRoutePorts.LABEL);
+        if (!routes.isEmpty()) {
+            result.putLabels(LegacyRoutePorts.LABEL, routes);
+        }
+        Annotations labels = result.build();
+        return result.addAllTaskPorts(Stream.of(all.target(), all.current())
+                        .flatMap(source -> source.getTaskPortsList().stream())
+                        .filter(entry -> TaskPorts.applies(entry, labels))
+                        .distinct()
+                        .toList())
+                .build();
+    }
+
+    private static List<String> routes(String label) {
+        return label.isBlank() ? List.of() : List.of(label.strip().split("\\s+"));
+    }
+
+    /** Keeps the short form, unless the versions have different forms. */
+    private static String mergeRoute(Versions<String> route) {
+        Versions<List<String>> written = route.map(text -> List.of(text.split(",")));
+        boolean sameAddress = written.stream()
+                        .map(parts -> parts.stream().findFirst())
+                        .distinct()
+                        .count()
+                == 1;
+        return String.join(
+                ",",
+                Versions.mergeLists(
+                        sameAddress ? written : route.map(RouteLabelMerge::longForm),
+                        option -> option.split("=", 2)[0],
+                        false,
+                        Versions::current));
+    }
+
+    private static Set<String> address(String route) {
+        return longForm(route).stream()
+                .filter(option -> option.startsWith("host=") || option.startsWith("path="))
+                .map(option ->
+                        option.startsWith("host=") ? option.toLowerCase(Locale.ROOT) : option.replaceFirst("/$", ""))
+                .filter(option -> !option.equals("path="))
+                .collect(Collectors.toSet());
+    }
+
+    private static List<String> longForm(String route) {
+        List<String> options = new ArrayList<>(List.of(route.split(",", -1)));
+        Matcher shortForm = SHORT_FORM.matcher(options.get(0));
+        if (shortForm.matches()) {
+            options.set(0, "host=" + shortForm.group(1));
+            Optional.ofNullable(shortForm.group(3)).ifPresent(port -> options.add(1, "target=" + port));
+            Optional.ofNullable(shortForm.group(2)).ifPresent(path -> options.add(1, "path=" + path));
+        }
+        return options;
+    }
+}

@@ -1,0 +1,99 @@
+package org.skep.control.server.stack;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.skep.api.SkepException;
+import org.skep.control.server.service.RollbackTarget;
+import org.skep.control.status.ServiceState;
+import org.skep.control.support.ControlErrors;
+import org.skep.protocol.control.StackRevision;
+import org.skep.protocol.revision.Revision;
+import org.skep.protocol.revision.StackRelease;
+import org.skep.protocol.revision.StackRelease.Result;
+import org.skep.store.Revisions;
+import org.skep.store.View;
+
+/** The revisions of a stack that has at least one revision. */
+record ReleaseHistory(String stack, List<Revision> newestFirst) {
+    static Optional<ReleaseHistory> find(View view, String stack) {
+        return Optional.of(Revisions.of(view, Revisions.ofStack(stack)))
+                .filter(revisions -> !revisions.isEmpty())
+                .map(revisions -> new ReleaseHistory(stack, revisions));
+    }
+
+    static ReleaseHistory of(View view, String stack) {
+        return find(view, stack).orElseThrow(() -> ControlErrors.notFound("stack", stack));
+    }
+
+    Revision newest() {
+        return newestFirst.get(0);
+    }
+
+    /** Returns the revision that was serving when the newest release began. */
+    Optional<Revision> previous() {
+        if (newest().hasRecord()) {
+            return earlier(
+                    revision -> revision.getNumber() == newest().getRecord().getRevision());
+        }
+        Set<Result> served = Set.of(Result.SUCCEEDED, Result.SUPERSEDED, Result.UNKNOWN);
+        return earlier(revision -> served.contains(revision.getRelease().getResult()))
+                .or(() -> earlier(revision -> revision.getRelease().getResult() == Result.FAILED));
+    }
+
+    private Optional<Revision> earlier(Predicate<Revision> filter) {
+        return newestFirst.stream().skip(1).filter(filter).findFirst();
+    }
+
+    /** @param number 0 for the previous revision */
+    Revision target(long number) {
+        if (number == 0) {
+            return previous()
+                    .orElseThrow(() -> SkepException.state(
+                            "NO_SUCH_REVISION", "stack " + stack + " has nothing to roll back to", ""));
+        }
+        return newestFirst.stream()
+                .filter(revision -> revision.getNumber() == number)
+                .findFirst()
+                .orElseThrow(() -> SkepException.user(
+                        "NO_SUCH_REVISION",
+                        "stack " + stack + " has no revision " + Long.toUnsignedString(number),
+                        "specify a revision from "
+                                + newestFirst.get(newestFirst.size() - 1).getNumber() + " to " + newest().getNumber()));
+    }
+
+    /** Whether the newest revision serves. A command may return shortly before the leader records the success. */
+    boolean isNewestServing(View view) {
+        StackRelease release = newest().getRelease();
+        if (newest().getRollbackTo() != 0 || release.getResult() == Result.SUCCEEDED || !newest().hasRelease()) {
+            return true;
+        }
+        return release.getResult() == Result.IN_PROGRESS
+                && !newest().getStack().getRollbackOnFailure()
+                && release.getChangedServicesList().stream()
+                        .flatMap(name -> view.services().named(name).stream())
+                        .allMatch(service -> RollbackTarget.hasTakenOver(view, service)
+                                && !ServiceState.isRollback(
+                                        service.getUpdateStatus().getState()));
+    }
+
+    List<StackRevision> rows() {
+        List<StackRevision> rows = new ArrayList<>();
+        for (int i = 0; i < newestFirst.size(); i++) {
+            Revision revision = newestFirst.get(i);
+            StackRevision.Builder row = StackRevision.newBuilder()
+                    .setNumber(revision.getNumber())
+                    .setCreatedAt(revision.getMeta().getCreatedAt())
+                    .setBy(revision.getBy())
+                    .setRelease(revision.getRelease())
+                    .setRollbackTo(revision.getRollbackTo());
+            if (i + 1 < newestFirst.size()) {
+                row.addAllChanges(StackSpecDiff.between(newestFirst.get(i + 1).getStack(), revision.getStack()));
+            }
+            rows.add(row.build());
+        }
+        return rows;
+    }
+}

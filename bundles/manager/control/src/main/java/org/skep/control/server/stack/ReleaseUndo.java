@@ -1,0 +1,148 @@
+package org.skep.control.server.stack;
+
+import com.google.protobuf.Message;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.skep.control.server.authz.HostAccessPolicy;
+import org.skep.control.server.content.ContentKind;
+import org.skep.control.server.content.ContentReader;
+import org.skep.control.server.service.ServiceSpecUpdater;
+import org.skep.control.server.service.SpecMerge;
+import org.skep.control.server.stack.StackObjects.Key;
+import org.skep.control.status.ServiceState;
+import org.skep.protocol.NetworkSpec;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.revision.ReleaseRecord;
+import org.skep.protocol.revision.Revision;
+import org.skep.protocol.stack.StackSpec;
+import org.skep.store.SpecsInUse;
+import org.skep.store.View;
+
+/** Computes how to undo the releases after a revision, without undoing the changes that users made independently. */
+final class ReleaseUndo {
+    /** The objects to write and to remove. */
+    record Plan(Map<Key, Message> written, Set<Key> removed) {}
+
+    private final View view;
+    private final Map<Key, Message> serving;
+    private final Map<Key, Message> before;
+    private final Map<Key, Message> after;
+    private final Map<Key, Message> replaced;
+
+    /** Whether the files of two revisions take the place of the record. */
+    private final boolean fromFiles;
+
+    ReleaseUndo(View view, ReleaseHistory history, Revision target) {
+        this.view = view;
+        this.serving = StackObjects.serving(new StackMembers(history.stack(), view));
+        this.fromFiles = history.newest().getRecord().getRevision() != target.getNumber();
+        ReleaseRecord record = fromFiles
+                ? compareFiles(view, history, target)
+                : history.newest().getRecord();
+        this.before = StackObjects.of(record.getBefore());
+        this.after = StackObjects.of(record.getAfter());
+        this.replaced = StackObjects.of(record.getReplaced());
+    }
+
+    /** @param replaced the old specifications of the services whose updates are unfinished */
+    static ReleaseRecord.Builder compare(
+            Map<Key, Message> before, Map<Key, Message> after, Map<Key, Message> replaced) {
+        Predicate<Key> unchanged = key -> Objects.equals(before.get(key), after.get(key)) && !replaced.containsKey(key);
+        Map<Key, Message> old = new LinkedHashMap<>(before);
+        Map<Key, Message> written = new LinkedHashMap<>(after);
+        old.keySet().removeIf(unchanged);
+        written.keySet().removeIf(unchanged);
+        written.replaceAll((key, object) -> StackObjects.digest(object));
+        return ReleaseRecord.newBuilder()
+                .setBefore(StackObjects.toSpec(old))
+                .setAfter(StackObjects.toSpec(written))
+                .setReplaced(StackObjects.toSpec(replaced));
+    }
+
+    private static ReleaseRecord compareFiles(View view, ReleaseHistory history, Revision target) {
+        Map<Key, Message> before = StackObjects.of(target.getStack());
+        Map<Key, Message> after = StackObjects.of(history.newest().getStack());
+        before.replaceAll((key, object) -> after.get(key) instanceof ServiceSpec newest
+                ? StackImagePinning.keepResolvedImage(newest, (ServiceSpec) object)
+                : object);
+        Map<Key, Message> replaced =
+                StackObjects.of(history.previous().map(Revision::getStack).orElse(StackSpec.getDefaultInstance()));
+        replaced.keySet()
+                .removeIf(key -> !key.isService()
+                        || history.isNewestServing(view)
+                        || view.services()
+                                .named(key.name())
+                                .filter(service -> SpecsInUse.isUnfinished(service)
+                                        || ServiceState.isRollback(
+                                                service.getUpdateStatus().getState()))
+                                .isEmpty());
+        return compare(before, after, replaced).build();
+    }
+
+    /** Returns the objects that a rollback changes. */
+    Plan rollback() {
+        return plan(/* keepsManualUpdates= */ false);
+    }
+
+    /** Returns the changes from the serving objects to the objects that the next release must record. */
+    Plan forNextRelease() {
+        return plan(/* keepsManualUpdates= */ true);
+    }
+
+    private Plan plan(boolean keepsManualUpdates) {
+        Map<Key, Message> written = new LinkedHashMap<>();
+        before.forEach((key, old) -> {
+            if (isAsReleased(key)) {
+                written.put(key, old instanceof ServiceSpec spec ? service(key, spec, keepsManualUpdates) : old);
+            }
+        });
+        return new Plan(
+                written,
+                after.keySet().stream()
+                        .filter(key -> !before.containsKey(key) && isAsReleased(key))
+                        .collect(Collectors.toSet()));
+    }
+
+    /** Whether no user has removed the object, created the object again, or replaced its content. */
+    private boolean isAsReleased(Key key) {
+        Message current = serving.get(key);
+        if (current == null || !after.containsKey(key)) {
+            return current == null && !after.containsKey(key);
+        }
+        // A stored network or volume has defaults that the files lack.
+        return current instanceof ServiceSpec
+                || current instanceof NetworkSpec
+                || fromFiles && current instanceof VolumeSpec
+                || StackObjects.digest(current).equals(after.get(key));
+    }
+
+    private ServiceSpec service(Key key, ServiceSpec old, boolean keepsManualUpdates) {
+        if (!(serving.get(key) instanceof ServiceSpec current)) {
+            return withRotatedSecrets(old, ServiceSpec.getDefaultInstance());
+        }
+        ServiceSpec released = (ServiceSpec) after.get(key);
+        // If the old tasks still serve, their differences from the release are not a user's changes.
+        ServiceSpec changed =
+                replaced.get(key) instanceof ServiceSpec oldTasks && ServiceSpecUpdater.tasksDiffer(current, released)
+                        ? SpecMerge.carry(oldTasks, released, current)
+                        : current;
+        ServiceSpec merged =
+                keepsManualUpdates ? SpecMerge.carry(released, old, changed) : SpecMerge.revert(released, old, changed);
+        // The changes of a user without host access must not reach a task that has such access.
+        if (fromFiles || HostAccessPolicy.hasMoreAccess(view, merged, current)) {
+            merged = old.toBuilder().setAnnotations(merged.getAnnotations()).build();
+        }
+        return withRotatedSecrets(merged, current);
+    }
+
+    /** The service has missed the rotations of the secrets that it does not use now. */
+    private ServiceSpec withRotatedSecrets(ServiceSpec spec, ServiceSpec current) {
+        ContentReader<?> secrets = new ContentReader<>(ContentKind.SECRET, view);
+        return ContentKind.SECRET.withVersions(spec, use -> secrets.isUsedBy(current, use.name()) ? use.id() : "");
+    }
+}

@@ -1,0 +1,48 @@
+package org.skep.control.server.stack;
+
+import com.google.protobuf.Message;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.skep.control.server.stack.StackObjects.Key;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.revision.Revision;
+import org.skep.protocol.stack.StackSpec;
+import org.skep.store.View;
+
+/** The objects that the rollback of a stack to a revision writes and removes. */
+record RollbackPlan(long revision, String commit, StackSpec files, StackSpec written, Set<Key> removed) {
+    /** @param number 0 for the previous revision */
+    static RollbackPlan of(View view, String stack, long number) {
+        ReleaseHistory history = ReleaseHistory.of(view, stack);
+        Revision target = history.target(number);
+        Map<Key, Message> files = StackObjects.of(target.getStack());
+        Set<Key> existing = StackObjects.serving(new StackMembers(stack, view)).keySet();
+        Map<Key, Message> written = new LinkedHashMap<>(files);
+        Set<Key> removed;
+        if (target.equals(history.newest())) {
+            // A rollback to the newest revision undoes the manual changes.
+            written.replaceAll((key, object) ->
+                    object instanceof ServiceSpec spec ? StackImagePinning.keepResolvedImage(view, spec) : object);
+            removed = existing.stream()
+                    .filter(key -> !files.containsKey(key) && !key.isContent())
+                    .collect(Collectors.toSet());
+        } else {
+            // Restore missing objects if the user named the revision, or if only that revision has the objects.
+            Set<Key> newest = StackObjects.of(history.newest().getStack()).keySet();
+            written.keySet()
+                    .removeIf(
+                            key -> existing.contains(key) || number == 0 && (newest.contains(key) || key.isService()));
+            ReleaseUndo.Plan undo = new ReleaseUndo(view, history, target).rollback();
+            written.putAll(undo.written());
+            removed = undo.removed();
+        }
+        return new RollbackPlan(
+                target.getNumber(),
+                target.getRelease().getCommit(),
+                StackObjects.toSpec(files),
+                StackObjects.toSpec(written),
+                removed);
+    }
+}

@@ -1,0 +1,118 @@
+package org.skep.ingress.route;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Combines the routes of a service's two revisions during an update. The proxy sends the requests of each route to the
+ * tasks of both revisions, so each route gets the protection of both revisions.
+ *
+ * @param promoted whether the new revision's settings apply
+ */
+record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
+    /** Returns the routes of the revision whose settings apply. */
+    Stream<Route> primary() {
+        if (!promoted) {
+            return old.stream().map(route -> protectedBy(route, next));
+        }
+        // A new address would lead to the old tasks without their protection.
+        boolean oldIsOpen = old.stream().noneMatch(ServingRoutes::restrictsAccess);
+        return next.stream()
+                .filter(route -> oldIsOpen
+                        || !route.redirect().isEmpty()
+                        || covering(route, old).isPresent())
+                .map(route -> protectedBy(route, old));
+    }
+
+    /** Returns the other revision's additional routes. Before the promotion, these routes only protect paths. */
+    Stream<Route> secondary() {
+        List<Route> primary = promoted ? next : old;
+        return (promoted ? old : next)
+                .stream()
+                        .filter(route -> find(route, primary).isEmpty())
+                        .filter(route -> promoted
+                                || route.options().protects()
+                                        && covering(route, old).isPresent())
+                        .map(route -> protectedBy(
+                                promoted
+                                        ? route
+                                        : onPathOf(route, covering(route, old).orElseThrow()),
+                                primary))
+                        // A host name has one certificate.
+                        .map(route ->
+                                primary.stream().anyMatch(other -> other.host().equals(route.host()))
+                                        ? with(route, Optional.empty(), route.options())
+                                        : route);
+    }
+
+    /** Returns the route's form in the other revision, whose tasks may listen on another port. */
+    Optional<Route> otherForm(Route route) {
+        return find(route, promoted ? old : next);
+    }
+
+    private static Optional<Route> find(Route route, List<Route> routes) {
+        return routes.stream()
+                .filter(other -> other.address().equals(route.address()))
+                .findFirst();
+    }
+
+    /** Returns the route that would receive the requests for the address. */
+    private static Optional<Route> covering(Route route, List<Route> routes) {
+        return routes.stream()
+                .filter(other ->
+                        other.host().equals(route.host()) && (route.path() + "/").startsWith(other.path() + "/"))
+                .max(Comparator.comparing(other -> other.path().length()));
+    }
+
+    private static Route protectedBy(Route route, List<Route> revision) {
+        RouteOptions other = covering(route, revision)
+                .or(() -> revision.stream().findFirst().filter(any -> revision.stream()
+                        .allMatch(ServingRoutes::restrictsAccess)))
+                .map(Route::options)
+                .orElse(RouteOptions.NONE);
+        RouteOptions own = route.options();
+        return with(
+                route,
+                route.tls(),
+                new RouteOptions(
+                        own.authSecret().isEmpty() ? other.authSecret() : own.authSecret(),
+                        own.allow().isEmpty() ? other.allow() : own.allow(),
+                        own.rateLimit() == 0 ? other.rateLimit() : own.rateLimit(),
+                        own.maxBody() == 0 ? other.maxBody() : own.maxBody(),
+                        own.sticky(),
+                        own.hsts(),
+                        own.logOff()));
+    }
+
+    private static boolean restrictsAccess(Route route) {
+        return !route.options().authSecret().isEmpty()
+                || !route.options().allow().isEmpty();
+    }
+
+    /** The old tasks keep receiving the requests of a path that only the new revision protects. */
+    private static Route onPathOf(Route added, Route serving) {
+        return new Route(
+                added.host(),
+                added.path(),
+                serving.port(),
+                serving.h2c(),
+                false,
+                serving.redirect(),
+                serving.tls(),
+                added.options());
+    }
+
+    private static Route with(Route route, Optional<Tls> tls, RouteOptions options) {
+        return new Route(
+                route.host(),
+                route.path(),
+                route.port(),
+                route.h2c(),
+                route.stripPrefix(),
+                route.redirect(),
+                tls,
+                options);
+    }
+}
