@@ -21,4 +21,9 @@ public final class ImageName {
                         .setContainer(spec.getContainer().toBuilder().setImage(tagged))
                         .build();
     }
+
+    /** Returns the reference as an engine lists it. */
+    public static String shortForm(String image) {
+        return tagged(image).replaceFirst("^((index\\.)?docker\\.io/)?(library/)?", "");
+    }
 }

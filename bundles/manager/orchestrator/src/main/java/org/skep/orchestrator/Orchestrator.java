@@ -1,6 +1,7 @@
 package org.skep.orchestrator;
 
 import java.util.EnumSet;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -8,6 +9,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.osgi.service.condition.Condition;
 import org.skep.api.node.Roles;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Kind;
 import org.skep.store.Store;
 import org.skep.store.loop.Loop;
@@ -21,10 +23,21 @@ public final class Orchestrator {
 
     private final Store store;
     private final Loop loop;
+    private final Optional<NodeRequestBroker> broker;
     private StoreLoop storeLoop;
 
     @Activate
-    public Orchestrator(@Reference Store store, @Reference Loops loops) {
+    public Orchestrator(@Reference Store store, @Reference Loops loops, @Reference NodeRequestBroker broker) {
+        this(store, loops, Optional.of(broker));
+    }
+
+    /** For simulated nodes, which have all images. */
+    public Orchestrator(Store store, Loops loops) {
+        this(store, loops, Optional.empty());
+    }
+
+    private Orchestrator(Store store, Loops loops, Optional<NodeRequestBroker> broker) {
+        this.broker = broker;
         this.store = store;
         loop = loops.open("skep-orchestrator");
     }
@@ -35,7 +48,7 @@ public final class Orchestrator {
                 loop,
                 store,
                 EnumSet.of(Kind.TASK, Kind.SERVICE, Kind.NODE, Kind.CLUSTER, Kind.VOLUME),
-                new OrchestratorLoop(store));
+                new OrchestratorLoop(store, broker));
     }
 
     @Deactivate

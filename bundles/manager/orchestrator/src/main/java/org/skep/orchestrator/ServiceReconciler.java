@@ -29,6 +29,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;
@@ -53,9 +54,9 @@ final class ServiceReconciler implements Reconciler {
     private Timers timers;
     private boolean waitingForRoom;
 
-    ServiceReconciler(Store store) {
+    ServiceReconciler(Store store, Optional<NodeRequestBroker> broker) {
         this.store = store;
-        this.updater = new UpdateSupervisor(store);
+        this.updater = new UpdateSupervisor(store, broker);
         orchestratorsByMode.put(ModeCase.REPLICATED, new ReplicatedOrchestrator());
         orchestratorsByMode.put(ModeCase.GLOBAL, new GlobalOrchestrator());
         orchestratorsByMode.put(ModeCase.REPLICATED_JOB, new ReplicatedJobOrchestrator());

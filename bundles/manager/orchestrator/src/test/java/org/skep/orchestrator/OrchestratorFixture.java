@@ -45,6 +45,8 @@ public final class OrchestratorFixture {
 
     public final ManualLoops loops = new ManualLoops();
     public final TestStore store = new TestStore(new TickingClock(loops.clock()));
+    public final FakePulls pulls = new FakePulls();
+
     private final Map<String, TaskState> outcomes = new HashMap<>();
     private long lastSlot = Long.MAX_VALUE;
     private boolean nodesStopTasks = true;
@@ -52,7 +54,7 @@ public final class OrchestratorFixture {
     private Orchestrator orchestrator;
 
     public OrchestratorFixture start() {
-        orchestrator = new Orchestrator(store, loops);
+        orchestrator = new Orchestrator(store, loops, pulls);
         orchestrator.start();
         settle();
         return this;

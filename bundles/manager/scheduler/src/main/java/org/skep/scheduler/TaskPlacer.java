@@ -49,6 +49,11 @@ final class TaskPlacer {
                 .find(requirements.strategy())
                 .orElseThrow(() -> StrategyException.missing(requirements.strategy()));
         Map<NodeInfo, Integer> avoided = faultyNodes(requirements);
+        if (first != null) {
+            new ImageAffinity(view, index)
+                    .nodesWithoutPull(first)
+                    .forEach(node -> avoided.merge(node, 1, Integer::sum));
+        }
         Set<String> failedPulls = failures.nodesWithFailedPull(requirements.key());
         if (!failedPulls.isEmpty() && first != null) {
             // A node without the image counts as having had one more failure.

@@ -13,6 +13,7 @@ import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeSpec.Availability;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
@@ -103,6 +104,25 @@ class SchedulerTest extends SchedulerFixture {
 
         loops.advance(Duration.ofMinutes(6));
         assertThat(find(task("web", task -> task)).getNodeId()).isEqualTo("n1");
+    }
+
+    @Test
+    void prefersNodesThatHavePulledTheImageOfAnUpdate() {
+        node("n1");
+        node("n2");
+        Task first = find(task("web", task -> task.setNodeId("n2")));
+        store.write(tx -> {
+            Service.Builder web = Service.newBuilder().setId("web").setSpecVersion(first.getSpecVersion());
+            web.getUpdateStatusBuilder().getImageBuilder().addNodeIds("n2");
+            tx.services()
+                    .get("web")
+                    .ifPresentOrElse(
+                            stored -> tx.update(
+                                    stored.toBuilder().mergeFrom(web.build()).build()),
+                            () -> tx.create(web.build()));
+        });
+
+        assertThat(find(task("web", task -> task)).getNodeId()).isEqualTo("n2");
     }
 
     @Test

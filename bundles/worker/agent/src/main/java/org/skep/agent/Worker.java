@@ -159,6 +159,7 @@ final class Worker implements ManagerSession.Events {
                 blockingExecutor,
                 tasks::get,
                 new NetworkProbe(drivers, networks),
+                drivers,
                 attachments,
                 userAccessCopy,
                 requestProviders);

@@ -71,6 +71,14 @@ public interface RuntimeDriver {
     }
 
     /**
+     * Makes sure that this node has an image. An update calls this method before it stops a working task.
+     *
+     * @param registryAuth as for {@link #resolve}
+     * @throws org.skep.api.SkepException if the node does not have the image, and cannot get it
+     */
+    default void pullIfMissing(String image, String registryAuth) throws InterruptedException {}
+
+    /**
      * Returns the tags of the images that were built or loaded on this node, such as {@code web:v1}. If a task's image
      * cannot be pulled, the scheduler prefers the nodes that report the image.
      *

@@ -247,6 +247,9 @@ public record ServiceState(
         if (held()) {
             return waitReason();
         }
+        if (updating() && service.getUpdateStatus().getImage().getPulling()) {
+            return "the nodes are pulling the image, and the old tasks keep running";
+        }
         String message = service.getUpdateStatus().getMessage();
         return switch (update()) {
             // The update message names a task. Add that task's error.

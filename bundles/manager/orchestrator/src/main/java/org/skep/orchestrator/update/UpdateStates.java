@@ -12,6 +12,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateHolds;
+import org.skep.protocol.UpdateImage;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.UpdateStatus.UpdateState;
 
@@ -64,6 +65,13 @@ public final class UpdateStates {
                 .build();
     }
 
+    static Service withImage(Service service, UpdateImage image, String failure) {
+        UpdateStatus.Builder status = service.getUpdateStatus().toBuilder().setImage(image);
+        return service.toBuilder()
+                .setUpdateStatus(failure.isEmpty() ? status : status.setFailure(failure))
+                .build();
+    }
+
     static Service resumed(Service service) {
         UpdateStatus status = service.getUpdateStatus();
         Service resumed = service.toBuilder()
@@ -92,6 +100,7 @@ public final class UpdateStates {
                         .setState(rollback ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED)
                         .setCompletedAt(Times.timestamp(now))
                         .clearChecks()
+                        .clearImage()
                         .setMessage(rollback ? "rollback completed" : "update completed"))
                 .build();
     }

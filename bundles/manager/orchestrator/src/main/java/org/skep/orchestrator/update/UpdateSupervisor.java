@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +13,7 @@ import java.util.function.UnaryOperator;
 import org.skep.orchestrator.plan.ModeOrchestrator;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.SlotKey;
+import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
@@ -19,6 +21,7 @@ import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateConfig.FailureAction;
 import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.revision.Revision;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Revisions;
 import org.skep.store.StartOrder;
 import org.skep.store.Store;
@@ -29,13 +32,19 @@ import org.skep.store.loop.Timers;
 /** Starts, advances and completes the rolling updates of services. */
 public final class UpdateSupervisor {
 
+    private static final Duration PULL_POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration SLOW_PULL_POLL_INTERVAL = Duration.ofSeconds(1);
+
     private final Store store;
+    private final Optional<NodeRequestBroker> broker;
+    private final Map<String, ImagePreparation> images = new HashMap<>();
     private final Map<String, UpdateProgress> inProgress = new HashMap<>();
     private final Map<String, Timer> wakeups = new HashMap<>();
     private final Set<String> waitingForDependencies = new HashSet<>();
     private Timers timers;
 
-    public UpdateSupervisor(Store store) {
+    public UpdateSupervisor(Store store, Optional<NodeRequestBroker> broker) {
+        this.broker = broker;
         this.store = store;
     }
 
@@ -45,12 +54,19 @@ public final class UpdateSupervisor {
 
     public void clear() {
         inProgress.clear();
+        images.values().forEach(ImagePreparation::cancel);
+        images.clear();
         wakeups.clear();
         waitingForDependencies.clear();
     }
 
     public void remove(String serviceId) {
         inProgress.remove(serviceId);
+        ImagePreparation image = images.get(serviceId);
+        if (image != null
+                && store.view().services().get(serviceId).filter(image::isFor).isEmpty()) {
+            images.remove(serviceId).cancel();
+        }
         waitingForDependencies.remove(serviceId);
         cancelWakeup(serviceId);
     }
@@ -109,7 +125,11 @@ public final class UpdateSupervisor {
         UpdateChecks nextChecks =
                 service.getUpdateStatus().hasChecks() ? Checkpoints.next(service, update, plan.now()) : checks;
         boolean checksPassed = checks.getCheckpoint().getPendingCount() == 0;
-        if (failure.isPresent() && progress.settings().onFailure() != FailureAction.CONTINUE) {
+        if (service.getUpdateStatus().getImage().getMissing()) {
+            // The failure action "continue" would stop every working task, so that action also pauses.
+            String cause = "because " + service.getUpdateStatus().getFailure();
+            applyFailureAction(progress, cause, current -> UpdateStates.pausedWithReason(current, cause));
+        } else if (failure.isPresent() && progress.settings().onFailure() != FailureAction.CONTINUE) {
             Task failed = failure.get();
             applyFailureAction(
                     progress,
@@ -129,7 +149,7 @@ public final class UpdateSupervisor {
             updateService(service, (tx, current) -> CheckedUpdates.with(current, nextChecks));
         } else if (update.isDone() && checksPassed && !CheckedUpdates.isUnpromoted(service)) {
             updateService(service, (tx, current) -> UpdateStates.completed(current, plan.now()));
-        } else {
+        } else if (prepareImage(plan, progress)) {
             Optional<String> unmetDependency = update.hasWaitingSlots() ? unmetDependency(service) : Optional.empty();
             update.advance(unmetDependency.isEmpty() && checksPassed);
             plan.commit(store);
@@ -140,6 +160,34 @@ public final class UpdateSupervisor {
             progress.refresh(store.view(), plan.affectedSlots());
             new RollingUpdate(plan, progress).nextDeadline().ifPresent(moment -> scheduleWakeup(progress, moment));
         }
+    }
+
+    /** Returns whether the nodes have the image. Otherwise, a timer or a change of the service continues the update. */
+    private boolean prepareImage(ServicePlan plan, UpdateProgress progress) throws InterruptedException {
+        Service service = plan.service();
+        if (!images.containsKey(service.getId())) {
+            List<Task> oldTasks = progress.slots().stream()
+                    .filter(SlotUpdate::waiting)
+                    .flatMap(slot -> slot.slot().activeTasks().stream())
+                    .filter(TaskStates::isRunning)
+                    .toList();
+            if (broker.isEmpty() || oldTasks.isEmpty()) {
+                return true;
+            }
+            images.put(service.getId(), new ImagePreparation(broker.get(), plan, oldTasks));
+        }
+        ImagePreparation.Progress image =
+                images.get(service.getId()).poll(plan, progress.settings().maxWait());
+        if (!image.status().equals(service.getUpdateStatus().getImage())) {
+            updateService(service, (tx, current) -> UpdateStates.withImage(current, image.status(), image.failure()));
+            return false;
+        }
+        if (!image.ready()) {
+            scheduleWakeup(
+                    progress,
+                    plan.now().plus(image.status().getPulling() ? SLOW_PULL_POLL_INTERVAL : PULL_POLL_INTERVAL));
+        }
+        return image.ready();
     }
 
     /**

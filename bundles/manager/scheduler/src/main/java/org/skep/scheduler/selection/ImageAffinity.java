@@ -10,7 +10,7 @@ import org.skep.scheduler.filter.NodeInfo;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.View;
 
-/** Finds the nodes that have an image that cannot be pulled. */
+/** Finds the nodes that lack a task's image. */
 public record ImageAffinity(View view, NodeIndex index) {
 
     /**
@@ -35,9 +35,21 @@ public record ImageAffinity(View view, NodeIndex index) {
         return without.size() == index.all().size() ? List.of() : without;
     }
 
-    /** Returns the image as an engine lists it. */
+    /** Returns the nodes that the update in progress has not prepared for the task. */
+    public List<NodeInfo> nodesWithoutPull(Task task) {
+        Set<String> pulled = view.services()
+                .get(task.getServiceId())
+                .filter(service -> service.getSpecVersion().equals(task.getSpecVersion()))
+                .map(service -> Set.copyOf(service.getUpdateStatus().getImage().getNodeIdsList()))
+                .orElse(Set.of());
+        return pulled.isEmpty()
+                ? List.of()
+                : index.all().stream()
+                        .filter(node -> !pulled.contains(node.nodeId()))
+                        .toList();
+    }
+
     private static String shortName(Task task) {
-        return ImageName.tagged(task.getSpec().getContainer().getImage())
-                .replaceFirst("^((index\\.)?docker\\.io/)?(library/)?", "");
+        return ImageName.shortForm(task.getSpec().getContainer().getImage());
     }
 }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
+import org.skep.agent.support.DriverRegistry;
 import org.skep.agent.support.InterruptibleWork;
 import org.skep.agent.task.ControllerHandle;
 import org.skep.agent.task.TaskAttachments;
@@ -33,6 +34,7 @@ public final class NodeRequestHandler {
     private final Function<String, TaskManager> tasks;
 
     private final NetworkProbe networkProbe;
+    private final ImagePullHandler images;
     private final TaskAttachments attachments;
     private final SwarmAccessCopy userAccessCopy;
     private final List<NodeRequestProvider> providers;
@@ -43,6 +45,7 @@ public final class NodeRequestHandler {
             ExecutorService blockingExecutor,
             Function<String, TaskManager> tasks,
             NetworkProbe networkProbe,
+            DriverRegistry drivers,
             TaskAttachments attachments,
             SwarmAccessCopy userAccessCopy,
             List<NodeRequestProvider> providers) {
@@ -50,6 +53,7 @@ public final class NodeRequestHandler {
         this.tasks = tasks;
 
         this.networkProbe = networkProbe;
+        this.images = new ImagePullHandler(drivers);
         this.attachments = attachments;
         this.userAccessCopy = userAccessCopy;
         this.providers = providers;
@@ -96,6 +100,7 @@ public final class NodeRequestHandler {
                     respondInBackground(request, session, () -> FromNode.newBuilder()
                             .setAccess(userAccessCopy.update(request.getAccess()))
                             .build());
+                case IMAGE_PULL -> respondInBackground(request, session, () -> images.pull(request.getImagePull()));
                 case WHAT_NOT_SET -> LOG.warn("ignoring a manager request that this version does not support");
                 default -> delegate(request, session);
             }

@@ -250,6 +250,11 @@ public final class DockerRuntime implements RuntimeDriver {
     }
 
     @Override
+    public void pullIfMissing(String image, String registryAuth) throws InterruptedException {
+        images.pullIfMissing(image, registryAuth);
+    }
+
+    @Override
     public Set<String> localImages() {
         return callWithTimeout(
                 inspectExecutor,

@@ -71,6 +71,12 @@ public final class ImagePuller {
         this.pulled = pulled;
     }
 
+    public void pullIfMissing(String image, String registryAuth) throws InterruptedException {
+        if (findId(SwarmImageTransfer.localName(image)).isEmpty()) {
+            pull(image, registryAuth);
+        }
+    }
+
     /** Pulls a tag again if the local image came from a registry. If the pull fails, the local image is used. */
     public void refresh(String image, String registryAuth) throws InterruptedException {
         if (isImmutable(image) || !isFromRegistry(image)) {
