@@ -96,7 +96,7 @@ function buildIndex({ me, swarm, nodes, services, tasks, networks, volumes, even
     ...task,
     node: nodesById.get(task.node),
     service: servicesById.get(task.service),
-    name: `${task.of}.${task.slot || nodesById.get(task.node)?.name || task.node || 0}`,
+    name: `${task.of}.${task.slot || nodesById.get(task.node)?.name || task.node || 0}${task.canary ? ' (canary)' : ''}`,
   }));
   // Within a slot, the newest task comes first.
   all.tasks.sort((a, b) => compareNames(a.name, b.name) || b.created - a.created);

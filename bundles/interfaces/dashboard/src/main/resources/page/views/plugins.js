@@ -20,6 +20,7 @@ export function pluginPage(_, [name = '', subject = '']) {
   const hasSeries = sections.some(({ rows, charts }) => charts.length || rows[0]?.cells.some(cell => cell.trend));
   return [
     h('header', { class: 'title' }, h('h1', null, subject || sections[0].title), hasSeries && rangeLinks()),
-    sections.map(section => h('div', null, sectionBody(section))),
+    sections.filter(({ rows, charts, error }, i) => !i || rows.length || charts.length || error)
+      .map((section, i) => h(i ? 'section' : 'div', null, sectionBody(section))),
   ];
 }

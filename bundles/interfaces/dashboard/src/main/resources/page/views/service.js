@@ -17,7 +17,7 @@ export function serviceDetail({ services, networks }, [name, tab = '']) {
   return [
     h('header', { class: 'title' }, h('h1', null, it.name), statusBadge(...(problem ? ['bad', problem] : serviceState(it))), h('div', { class: 'buttons' }, actionButtons(it))),
     propertyList([
-      ['Tasks', progressBar(it.done, it.total)],
+      ['Tasks', it.canaries && it.tasks.length ? countRevisions(it) : progressBar(it.done, it.total)],
       ['Image', h('span', { class: 'code' }, stripDigest(it.image))],
       ['Revision', h('a', { href: `${basePath}/history` }, String(it.revision))],
       ['Mode', it.mode === 'replicated' ? '' : it.mode],
@@ -26,7 +26,8 @@ export function serviceDetail({ services, networks }, [name, tab = '']) {
       ['Stack', it.stack && stackLink(it.stack)],
       ['Updated', relativeTime(it.updated)],
     ]),
-    it.phase !== 'converged' && h('div', { key: 'notice', class: `notice ${it.phase === 'stuck' ? 'bad' : 'moving'}` },
+    it.canaries && canaryNotice(it, problem),
+    !it.canaries && it.phase !== 'converged' && h('div', { key: 'notice', class: `notice ${it.phase === 'stuck' ? 'bad' : 'moving'}` },
       h('p', null, h('strong', null, capitalize(describeProgress(it)))),
       it.phase === 'stuck' && it.update && h('p', { class: 'reason' }, withRelativeTimes(capitalize(it.update))),
       listReasons(it).slice(0, 6).map(line => h('p', { class: 'reason' }, withRelativeTimes(line)))),
@@ -35,6 +36,26 @@ export function serviceDetail({ services, networks }, [name, tab = '']) {
     { '': tasksTab, logs: view => h('div', { key: `logs ${view.id}`, mount: logViewer(view.name) }), history: historyTab, settings: inspectTab }[tab]?.(it) ?? notFound('page', tab),
   ];
 }
+
+function countRevisions({ tasks, replicas }) {
+  const running = tasks.filter(task => task.wanted && task.state === 'running');
+  const canaries = running.filter(task => task.canary).length;
+  return `${running.length}/${replicas} (${canaries} ${canaries === 1 ? 'canary' : 'canaries'})`;
+}
+
+const canaryNotice = (it, problem) =>
+  h('div', { key: 'canaries', class: `notice ${problem || it.phase === 'stuck' ? 'bad' : 'moving'}` },
+    h('p', null, h('strong', null, withRelativeTimes(capitalize(it.update)))),
+    problem && h('p', { class: 'reason' }, problem),
+    h('div', { class: 'buttons' },
+      it.promotable && commandButton('Promote', {
+        title: `Replace all old tasks of ${it.name}?`,
+        args: () => ['service', 'promote', '--detach', it.name],
+      }),
+      commandButton('Abort', {
+        title: `Stop the canaries of ${it.name}, and keep the old tasks?`,
+        args: () => ['service', 'rollback', '--detach', it.name],
+      })));
 
 function actionButtons(it) {
   return [
@@ -58,7 +79,7 @@ function actionButtons(it) {
         it.name,
       ],
     }),
-    it.revision > 1 && commandButton('Roll back', {
+    it.revision > 1 && !it.canaries && commandButton('Roll back', {
       title: `Roll back ${it.name} to its previous revision?`,
       args: () => ['service', 'rollback', '--detach', it.name],
     }),

@@ -78,10 +78,14 @@ abstract class RouteTrafficCases extends SharedSwarmCases {
         assertThat(status(node, "/cgi-bin/who")).as("without the secret").isEqualTo("503");
         node.skepd()
                 .shell()
-                .run("secret create users -", "ann:hunter2\r\n", SwarmFixture.TIMEOUT)
+                .run(
+                        "secret create users -",
+                        "ann:hunter2\r\nbob:$apr1$jdKYCiPJ$wU6iuU61dz1pUUcMtrM6I1\r\n",
+                        SwarmFixture.TIMEOUT)
                 .expectSuccess();
         eventually("the password works", () -> status(node, "/cgi-bin/who", "-uann:hunter2")
                 .equals("200"));
+        assertThat(status(node, "/cgi-bin/who", "-ubob:hunter3")).isEqualTo("200");
         assertThat(status(node, "/cgi-bin/who")).isEqualTo("401");
         assertThat(status(node, "/x/../%63gi-bin/who")).isEqualTo("400");
     }

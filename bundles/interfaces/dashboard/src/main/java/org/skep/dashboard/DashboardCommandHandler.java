@@ -22,7 +22,13 @@ record DashboardCommandHandler(Lines commandRunner, PluginPanels panels) {
 
     /** The commands that the dashboard uses. This list limits the damage from a stolen session. */
     private static final Set<String> ALLOWED_COMMANDS = Set.of(
-            "service scale", "service update", "service rollback", "service history", "service inspect", "node update");
+            "service scale",
+            "service update",
+            "service rollback",
+            "service promote",
+            "service history",
+            "service inspect",
+            "node update");
 
     /** @param text the command's arguments, separated by NUL characters */
     void run(Exchange exchange, DashboardUser user, PluginPanels.Location location, String text) throws IOException {

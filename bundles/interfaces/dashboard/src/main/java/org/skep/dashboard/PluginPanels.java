@@ -103,7 +103,7 @@ public final class PluginPanels {
                 .forEach(placement -> pages.add(Map.of("path", placement.path(), "title", placement.title())));
         boolean hasPanels = !panels.all().isEmpty()
                 || placed().anyMatch(entry -> entry.getValue().pages().contains(Page.PLUGINS));
-        return Map.of("pages", pages, "hasPanels", hasPanels, "sections", shown);
+        return Map.of("pages", pages.stream().distinct().toList(), "hasPanels", hasPanels, "sections", shown);
     }
 
     /** Whether a current row of the page has an action with exactly this command. */

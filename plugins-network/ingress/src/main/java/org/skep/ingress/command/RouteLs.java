@@ -20,6 +20,7 @@ import org.skep.api.monitor.Unit;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
+import org.skep.ingress.route.LimitedRoutes;
 import org.skep.ingress.route.NodeProblem;
 import org.skep.ingress.route.TargetProbe;
 import org.skep.ingress.status.RouteStatus;
@@ -55,6 +56,8 @@ public final class RouteLs implements ShellCommand {
     public Outcome run(Session session) throws InterruptedException {
         SwarmView view = swarm.view();
         NodeProblem.describeAll(view).forEach(line -> session.err().println("Warning: " + line));
+        RouteStatus.warnings(view, binding -> LimitedRoutes.isVisible(binding, view))
+                .forEach(line -> session.err().println("Warning: " + line));
         SwarmTraffic traffic = collect(view);
         traffic.errors().forEach(error -> session.err().println("Warning: requests are not counted: " + error));
         Function<RouteStatus, SwarmTraffic.Sum> sum = route -> traffic.of(List.of(route.address()));

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.TaskInfo;
@@ -57,6 +58,19 @@ public record RouteStatus(String address, String service, String target, String 
             routes.add(new RouteStatus(route.text(), route.serviceName(), "", "", "Ignored: " + route.reason()));
         }
         return routes;
+    }
+
+    /** Describes the options of routes that break some valid requests. */
+    public static List<String> warnings(SwarmView view, Predicate<Site.Binding> selected) {
+        return Site.stored(view).stream()
+                .flatMap(site -> site.bindings().stream())
+                .filter(selected)
+                .map(Site.Binding::route)
+                .filter(route -> route.h2c() && route.options().maxBody() > 0)
+                .map(
+                        route -> "route " + route.address()
+                                + ": max-body blocks gRPC streams from clients, and messages above 48 KiB; remove max-body, and limit the size in the task")
+                .toList();
     }
 
     private static Optional<String> certificateProblem(CertificateInfo info) {

@@ -23,6 +23,7 @@ import org.skep.ingress.RouteController;
 import org.skep.ingress.RouteExtension;
 import org.skep.ingress.command.RouteMaintenance;
 import org.skep.ingress.command.RouteTargets;
+import org.skep.ingress.monitor.TrafficExplainer;
 import org.skep.ingress.status.RouteStatus;
 import org.skep.testkit.TestService;
 import org.skep.testkit.TestSwarm;
@@ -289,6 +290,16 @@ class RoutesTest {
             swarm.setSecret("users", content);
             assertThat(status.get()).contains(cause).doesNotContain("hunter2");
         });
+    }
+
+    @Test
+    void warnsThatMaxBodyBlocksStreams() {
+        String id = swarm.deploy(routed("web", "a.test:80,protocol=h2c,max-body=1M b.test:80,max-body=1M"));
+
+        assertThat(new TrafficExplainer(swarm.swarm()).explain(id))
+                .singleElement()
+                .asString()
+                .startsWith("route a.test: max-body blocks gRPC streams");
     }
 
     @Test

@@ -9,11 +9,13 @@ import org.skep.control.Stacks;
 import org.skep.control.status.Phase;
 import org.skep.control.status.ServiceState;
 import org.skep.control.status.SlotStatus;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Times;
+import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateStatus.UpdateState;
 
 /** Converts a service and its status to the dashboard's JSON form. */
@@ -36,11 +38,20 @@ final class ServiceView {
                 entry("phase", phase(status.phase())),
                 entry("reason", status.reason()),
                 entry("update", updateMessage(service)),
+                entry("canaries", CheckedUpdates.isUnpromoted(service)),
+                entry("promotable", isPromotable(service)),
                 entry("places", includeSlots ? unconvergedSlots(status) : List.of()),
                 entry("ports", ports(service)),
                 entry("networks", networks(spec)),
                 entry("updated", Times.instant(service.getMeta().getUpdatedAt()).toEpochMilli()),
                 entry("revision", service.getRevision()));
+    }
+
+    private static boolean isPromotable(Service service) {
+        UpdateChecks checks = service.getUpdateStatus().getChecks();
+        return CheckedUpdates.isInProgress(service)
+                && checks.getStage() == UpdateChecks.Stage.CANARIES_RUNNING
+                && !checks.getPromoted();
     }
 
     private static String mode(ServiceSpec spec) {

@@ -9,15 +9,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.control.LocalTasks;
 import org.skep.control.Swarm;
 import org.skep.control.status.ServiceState;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
+import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.CapacityUsage;
 import org.skep.protocol.control.Managers;
@@ -106,6 +110,13 @@ public final class SnapshotBuilder {
         List<Network> networks = control.networks().list();
         Map<String, Node> nodesById = nodes.stream().collect(Collectors.toMap(Node::getId, node -> node));
         Instant now = clock.instant();
+        Map<String, Service> withCanaries = services.stream()
+                .filter(CheckedUpdates::isUnpromoted)
+                .collect(Collectors.toMap(Service::getId, service -> service));
+        Predicate<Task> isCanary = task -> withCanaries.containsKey(task.getServiceId())
+                && !PreStartSteps.isStep(task)
+                && task.getSpecVersion()
+                        .equals(withCanaries.get(task.getServiceId()).getSpecVersion());
 
         Map<String, Object> serviceViews = new HashMap<>();
         Map<String, Object> taskViews = new HashMap<>();
@@ -115,15 +126,16 @@ public final class SnapshotBuilder {
             serviceViews.put(service.getId(), ServiceView.of(status, includeTasks));
             if (includeTasks) {
                 status.slots()
-                        .forEach(slot ->
-                                taskViews.put(slot.task().getId(), TaskView.of(slot.task(), Optional.of(slot))));
+                        .forEach(slot -> taskViews.put(
+                                slot.task().getId(),
+                                TaskView.of(slot.task(), Optional.of(slot), isCanary.test(slot.task()))));
             }
         }
         if (includeTasks) {
             // The remaining tasks are earlier tasks of a slot, or belong to services that were removed.
             tasks.all()
-                    .forEach(
-                            task -> taskViews.computeIfAbsent(task.getId(), id -> TaskView.of(task, Optional.empty())));
+                    .forEach(task -> taskViews.computeIfAbsent(
+                            task.getId(), id -> TaskView.of(task, Optional.empty(), isCanary.test(task))));
         }
         return previous.with("nodes", viewsById(nodes, Node::getId, NodeView::of))
                 .with("services", serviceViews)

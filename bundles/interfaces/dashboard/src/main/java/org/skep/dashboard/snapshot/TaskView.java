@@ -24,13 +24,14 @@ final class TaskView {
     private TaskView() {}
 
     /** @param slot the status of the task's slot, if this task is the slot's current task */
-    static Map<String, Object> of(Task task, Optional<SlotStatus> slot) {
+    static Map<String, Object> of(Task task, Optional<SlotStatus> slot, boolean canary) {
         TaskStatus status = task.getStatus();
         boolean running = status.getState() == TaskState.RUNNING;
         return Map.ofEntries(
                 entry("of", task.getServiceAnnotations().getName()),
                 entry("service", task.getServiceId()),
                 entry("slot", task.getSlot()),
+                entry("canary", canary),
                 entry("node", task.getNodeId()),
                 entry("state", status.getState().name().toLowerCase(Locale.ROOT)),
                 entry("wanted", task.getDesiredState().getNumber() <= TaskState.COMPLETE_VALUE),

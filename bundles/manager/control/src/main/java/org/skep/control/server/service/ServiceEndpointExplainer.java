@@ -12,6 +12,7 @@ import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.Service;
+import org.skep.protocol.TaskPorts;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.store.View;
 
@@ -27,7 +28,7 @@ record ServiceEndpointExplainer(View view, Service service) {
         }
         // Report the published ports that are already in use on a node.
         lines.addAll(TakenPorts.of(service, view.nodes().all()));
-        if (lines.isEmpty()) {
+        if (lines.isEmpty() && !TaskPorts.any(service.getSpec().getAnnotations())) {
             lines.add("publishes no port, so clients outside the swarm need a route");
         }
         List<String> networks = service.getSpec().getTask().getNetworksList().stream()
