@@ -2,6 +2,8 @@ package org.skep.builds;
 
 import java.util.List;
 import java.util.Optional;
+import org.skep.api.runtime.ImageBuild;
+import org.skep.api.runtime.NodeImages;
 import org.skep.compose.Build;
 
 /** Decides how the builds of a project use this host: which files they may read, and how their images are named. */
@@ -13,8 +15,8 @@ interface BuildHost {
     /** Throws if the user may not run the build. */
     void check(String service, Build build);
 
-    /** Throws if the user may not read an image that the project does not build. */
-    default void checkBaseImage(String image) {}
+    /** Throws if the user may not read one of the images of the build. */
+    default void checkImages(String service, ImageBuild build, NodeImages engine) {}
 
     /** Returns the absolute path of a context directory. Throws if the user may not read the directory. */
     String locateContext(String service, String directory);

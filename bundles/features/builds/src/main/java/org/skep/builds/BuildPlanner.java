@@ -105,14 +105,16 @@ final class BuildPlanner {
                 .flatMap(member -> tags(member).stream())
                 .distinct()
                 .toList();
-        Set<String> baseImages = new TreeSet<>(engine.baseImages(toImageBuild(key, tags, false)));
+        ImageBuild withoutPull = toImageBuild(key, tags, false);
+        host.checkImages(key, withoutPull, engine);
+        Set<String> baseImages = new TreeSet<>(engine.baseImages(withoutPull));
         // A build that starts from its own name does not depend on its earlier result.
         removeImages(baseImages, tags);
         List<String> dependencies = builtServices()
                 .filter(other -> removeImages(baseImages, tags(other))
                         || definition.contexts().containsValue(Build.SERVICE_CONTEXT + other))
                 .toList();
-        baseImages.forEach(host::checkBaseImage);
+
         needed.addAll(dependencies);
         dependencies.forEach(dependency -> visit(dependency, path));
         boolean pull = definition.pull() || overrides.pull();

@@ -3,8 +3,11 @@ package org.skep.builds;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
 import org.skep.api.runtime.ImageBuild;
+import org.skep.api.runtime.NodeImages;
 import org.skep.compose.Build;
 import org.skep.control.HostAccessGuard;
 import org.skep.shell.commands.stack.StackImages;
@@ -52,8 +55,16 @@ record LimitedBuildHost(StackBuildHost host, HostAccessGuard guard, StackScope s
     }
 
     @Override
-    public void checkBaseImage(String image) {
-        guard.readImage(image);
+    public void checkImages(String service, ImageBuild build, NodeImages engine) {
+        engine.namedImages(build)
+                .orElseThrow(
+                        () -> SkepException.user(
+                                ErrorCodes.FORBIDDEN,
+                                "cannot build " + service
+                                        + " as a user who is limited to stacks: Skep cannot determine the images that the Dockerfile reads",
+                                "name images literally, as $NAME or as ${NAME:-DEFAULT}, and use the standard Dockerfile syntax"))
+                .forEach(guard::readImage);
+        engine.baseImages(build).forEach(guard::readImage);
     }
 
     @Override

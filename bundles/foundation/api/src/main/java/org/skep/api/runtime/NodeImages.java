@@ -61,6 +61,11 @@ public interface NodeImages {
         return Set.of();
     }
 
+    /** Returns the images that any stage of the Dockerfile names, or empty if some of the names are not known. */
+    default Optional<Set<String>> namedImages(ImageBuild build) {
+        return Optional.empty();
+    }
+
     /** Reads the files of a build. */
     default Inputs inputs(ImageBuild build) throws InterruptedException {
         return new Inputs(Optional.empty(), Optional.empty());

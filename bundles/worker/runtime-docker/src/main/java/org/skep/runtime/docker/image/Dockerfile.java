@@ -22,7 +22,11 @@ final class Dockerfile {
     private static final Pattern BACKTICK_ESCAPE = Pattern.compile("(?im)^#\\s*escape\\s*=\\s*`");
     private static final Pattern HEREDOC = Pattern.compile("(?<=\\s)\\d*<<-?[\"']?([A-Za-z_][\\w.-]*)");
     private static final Pattern VARIABLE = Pattern.compile("\\$(?:(\\w+)|\\{(\\w+)(?::?([-+])([^${}]*))?})");
-    private static final Pattern FROM_OPTION = Pattern.compile("(?:^--|^--mount=|,)from=([^,]+)");
+    private static final Pattern FROM_OPTION = Pattern.compile("(?i)(?:^--|^--mount=|,)from=([^,]+)");
+    private static final Pattern IMAGE_NAME = Pattern.compile("[\\w./:@-]+");
+    private static final Pattern FRONTEND = Pattern.compile("(?im)^\\uFEFF?\\s*(?:#|//)\\s*syntax\\s*=\\s*(\\S+)");
+    private static final Pattern STANDARD_FRONTEND =
+            Pattern.compile("(docker\\.io/)?docker/dockerfile(-upstream)?([:@].*)?");
     private static final Pattern URL = Pattern.compile("://|git@");
     private static final List<Pattern> BUILDKIT_FEATURES = List.of(
             Pattern.compile("^RUN (?:--\\S+\\s+)*?(--(?:mount|network|security))\\b"),
@@ -56,6 +60,7 @@ final class Dockerfile {
     private final Map<String, String> variables = new HashMap<>();
     private final Set<String> images = new TreeSet<>();
     private boolean hasUnknownInput;
+    private boolean hasUnknownImage;
 
     /** @param target empty for the last stage */
     Dockerfile(String text, String target, Map<String, String> args) {
@@ -81,6 +86,24 @@ final class Dockerfile {
         stages.subList(last + 1, stages.size()).clear();
     }
 
+    /**
+     * Returns the images of all stages, because the classic builder also runs the stages that the target does not need.
+     * Returns empty if a name cannot be evaluated, or if another frontend interprets the file.
+     */
+    static Optional<Set<String>> allImages(String text, Map<String, String> args) {
+        Dockerfile file = new Dockerfile(text, "", args);
+        Set<Integer> visited = new HashSet<>();
+        for (int i = 0; i < file.stages.size(); i++) {
+            file.visit(i, visited);
+        }
+        boolean standard = FRONTEND.matcher(text)
+                .results()
+                .allMatch(found -> STANDARD_FRONTEND.matcher(found.group(1)).matches());
+        return standard && !file.hasUnknownImage && !file.stages.isEmpty()
+                ? Optional.of(file.images)
+                : Optional.empty();
+    }
+
     /** Returns the images and named contexts that the target needs. */
     Set<String> images() {
         return images;
@@ -88,7 +111,7 @@ final class Dockerfile {
 
     /** Whether the target downloads a file without a checksum, or needs an image whose name is not known. */
     boolean hasUnknownInput() {
-        return hasUnknownInput;
+        return hasUnknownInput || hasUnknownImage;
     }
 
     /** Returns the first feature that the classic builder lacks, with its line number, such as {@code 3: --mount}. */
@@ -175,9 +198,11 @@ final class Dockerfile {
         use(stage.base(), index, visited);
         for (Instruction instruction : stage.instructions()) {
             instruction.words().stream()
+                    .skip(instruction.keyword().equals("ONBUILD") ? 1 : 0)
                     .takeWhile(word -> word.startsWith("--"))
+                    .map(option -> option.replaceAll("[\"'\\\\]", ""))
                     .flatMap(option -> FROM_OPTION.matcher(option).results())
-                    .forEach(from -> use(from.group(1).replace("\"", ""), stages.size(), visited));
+                    .forEach(from -> use(from.group(1), stages.size(), visited));
             String arguments = instruction.arguments();
             // A variable can hold a URL.
             hasUnknownInput |= instruction.keyword().equals("ADD")
@@ -190,8 +215,8 @@ final class Dockerfile {
         Optional<Integer> stage = findStage(name, visibleStages);
         if (stage.isPresent()) {
             visit(stage.get(), visited);
-        } else if (name.isEmpty() || name.contains(UNKNOWN)) {
-            hasUnknownInput = true;
+        } else if (!IMAGE_NAME.matcher(name).matches()) {
+            hasUnknownImage = true;
         } else if (!name.equals("scratch")) {
             images.add(name);
         }

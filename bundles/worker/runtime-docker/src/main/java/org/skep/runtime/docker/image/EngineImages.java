@@ -153,6 +153,13 @@ public final class EngineImages implements NodeImages, ImagePusher {
     }
 
     @Override
+    public Optional<Set<String>> namedImages(ImageBuild build) {
+        return build.remote()
+                ? Optional.empty()
+                : Dockerfile.allImages(BuildFiles.read(build).dockerfileText(), build.args());
+    }
+
+    @Override
     public Inputs inputs(ImageBuild build) throws InterruptedException {
         if (build.remote()) {
             return new Inputs(Optional.empty(), Optional.empty());

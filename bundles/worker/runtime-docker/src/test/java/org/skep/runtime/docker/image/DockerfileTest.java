@@ -3,6 +3,7 @@ package org.skep.runtime.docker.image;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,5 +50,23 @@ class DockerfileTest {
     @ValueSource(strings = {"FROM a\nADD https://example.com/x /", "FROM a\nADD --chmod=644 $URL /", "FROM ${A%%.*}"})
     void reportsInputsThatCannotBeRead(String text) {
         assertThat(new Dockerfile(text, "", Map.of()).hasUnknownInput()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "FROM hr\nFROM a",
+                "FROM a AS b\nONBUILD COPY --from=hr / /\nFROM b",
+                "FROM a\nCOPY --from='hr' / /",
+                "# syntax=docker/dockerfile:1\nFROM a\nRUN --mount=\"FROM=hr\",target=/x true"
+            })
+    void findsTheImagesOfAllStagesAndTriggers(String text) {
+        assertThat(Dockerfile.allImages(text, Map.of())).hasValue(Set.of("a", "hr"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ARG I=hr.x\nFROM ${I%.x}", "FROM h\\r", "# syntax=example.test/own\nFROM a", "{}"})
+    void doesNotGuessImages(String text) {
+        assertThat(Dockerfile.allImages(text, Map.of())).isEmpty();
     }
 }
