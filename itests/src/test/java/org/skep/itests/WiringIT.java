@@ -36,6 +36,7 @@ import org.skep.api.node.Roles;
 import org.skep.api.testing.FreePort;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
+import org.skep.control.access.Principal;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.NodeSpec;
 
@@ -70,7 +71,10 @@ public class WiringIT {
 
         assertThat(swarm.status().state()).isEqualTo(Swarm.State.INACTIVE);
         assertThat(conditions(context)).doesNotContain(Roles.MANAGER, Roles.LEADER, Roles.WORKER);
-        assertThatThrownBy(() -> service(context, Control.class).services().list())
+        assertThatThrownBy(() -> service(context, Control.class)
+                        .withDefault(Principal.DAEMON)
+                        .services()
+                        .list())
                 .isInstanceOf(SkepException.class);
     }
 
@@ -86,7 +90,11 @@ public class WiringIT {
                         loopback, NodeSpec.Availability.ACTIVE, ClusterSpec.getDefaultInstance(), List.of(), 0, 0));
 
         assertThat(conditions(context)).contains(Roles.MANAGER, Roles.LEADER, Roles.WORKER);
-        assertThat(service(context, Control.class).services().list()).isEmpty();
+        assertThat(service(context, Control.class)
+                        .withDefault(Principal.DAEMON)
+                        .services()
+                        .list())
+                .isEmpty();
     }
 
     @Test
@@ -104,8 +112,10 @@ public class WiringIT {
                     .until(() -> conditions(context).contains(Roles.LEADER));
             await("the Control API after a restart of " + bundle.getSymbolicName())
                     .atMost(TIMEOUT)
-                    .until(succeeds(
-                            () -> service(context, Control.class).services().list()));
+                    .until(succeeds(() -> service(context, Control.class)
+                            .withDefault(Principal.DAEMON)
+                            .services()
+                            .list()));
         }
     }
 

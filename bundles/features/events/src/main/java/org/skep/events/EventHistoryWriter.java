@@ -17,6 +17,7 @@ import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.StateCipher;
 import org.skep.control.server.ManagerStore;
+import org.skep.control.server.authz.CallAuthorization;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.control.RecordedEvent;
@@ -82,6 +83,7 @@ public final class EventHistoryWriter {
         }
         BlockingClientCall<?, RecordedEventList> chunks = ControlGrpc.newBlockingV2Stub(
                         leaders.leader(Optional.empty(), Optional::empty, LEADER_TIMEOUT))
+                .withInterceptors(CallAuthorization.asDaemon())
                 .listEvents(ListRequest.getDefaultInstance());
         try {
             List<RecordedEvent> events = new ArrayList<>();

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
+import org.skep.control.access.Principal;
 
 /** Runs an action on several hosts over SSH, a few hosts at a time. */
 record ParallelRunner(SshConnector connector) {
@@ -35,7 +36,7 @@ record ParallelRunner(SshConnector connector) {
                 try {
                     RemoteHost host = connector.connect(addressOf.apply(item));
                     connectedHosts.add(host);
-                    futures.add(executor.submit(() -> action.run(host, item)));
+                    futures.add(executor.submit(Principal.inherit(() -> action.run(host, item))::run));
                 } catch (SkepException e) {
                     futures.add(CompletableFuture.failedFuture(e));
                 }

@@ -122,7 +122,7 @@ public final class DashboardHandler {
         switch (path.get(0)) {
             case "live" -> streamState(exchange, viewer, scope);
             case "logs" ->
-                new LogStreamHandler(scope.isLimited() ? readAs(viewer, control::logs) : control.logs())
+                new LogStreamHandler(readAs(viewer, control::logs))
                         .send(exchange, () -> hasPermission(exchange, Permission.READ) && hasScope(viewer, scope));
             case "panels" -> respondJson(exchange, sections(exchange, viewer, scope));
             case "run" -> commands.run(exchange, viewer, location(exchange), readBody(exchange));

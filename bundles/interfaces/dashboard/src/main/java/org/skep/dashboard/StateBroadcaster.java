@@ -50,7 +50,9 @@ public final class StateBroadcaster {
             feed.poller = new StatePoller(
                     control,
                     swarm,
-                    audience.user().map(name -> new Principal(name, () -> Role.VIEWER)),
+                    audience.user()
+                            .map(name -> new Principal(name, () -> Role.VIEWER))
+                            .orElse(Principal.DAEMON),
                     snapshot -> publish(feed, snapshot));
         }
         return new Subscription(audience, feed);

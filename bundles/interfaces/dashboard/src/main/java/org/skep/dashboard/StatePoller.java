@@ -42,8 +42,8 @@ final class StatePoller {
     private long lastEventNumber;
     private boolean changed;
 
-    /** @param user the user for whom the poller reads; empty to read all stacks */
-    StatePoller(Control control, Swarm swarm, Optional<Principal> user, Consumer<ClusterSnapshot> publish) {
+    /** @param user the user for whom the poller reads */
+    StatePoller(Control control, Swarm swarm, Principal user, Consumer<ClusterSnapshot> publish) {
         this.control = control;
         this.swarm = swarm;
         this.publish = publish;
@@ -53,18 +53,15 @@ final class StatePoller {
         eventThread.start();
     }
 
-    private static Thread newThread(String name, Optional<Principal> user, InterruptibleTask task) {
+    private static Thread newThread(String name, Principal user, InterruptibleTask task) {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        if (user.isPresent()) {
-                            user.get().<Void, RuntimeException>run(() -> {
-                                task.run();
-                                return null;
-                            });
-                        } else {
+                        user.<Void, RuntimeException>run(() -> {
                             task.run();
-                        }
+                            return null;
+                        });
+
                     } catch (InterruptedException e) {
                         LOG.trace("Thread {} stopped", name);
                     }

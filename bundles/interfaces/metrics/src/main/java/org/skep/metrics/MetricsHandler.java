@@ -12,6 +12,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
+import org.skep.control.access.Principal;
 import org.skep.http.Exchange;
 import org.skep.http.HttpHandler;
 import org.skep.protocol.Node;
@@ -42,7 +43,7 @@ public final class MetricsHandler implements HttpHandler {
     MetricsHandler(
             NodeConfig config, Control control, ApiLatencyMetrics latencies, PluginMetrics plugins, Clock clock) {
         this.config = config;
-        this.control = control;
+        this.control = control.withDefault(Principal.DAEMON);
         this.latencies = latencies;
         this.plugins = plugins;
         this.clock = clock;

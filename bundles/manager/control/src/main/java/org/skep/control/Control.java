@@ -16,7 +16,7 @@ import org.skep.protocol.SecretSpec;
  * Otherwise the call fails with {@code OUTCOME_UNKNOWN}. Thread-safe; an interrupt ends the wait.
  *
  * <p>Calls are authorized for the {@link org.skep.control.access.Principal} of the thread, and fail with
- * {@code FORBIDDEN} if the principal's role is too low.
+ * {@code FORBIDDEN} if the principal's role is too low, or if the thread has no principal.
  */
 public interface Control {
 
@@ -83,9 +83,10 @@ public interface Control {
     StackScope scopeOf(String user);
 
     /** Returns the stacks of the thread's principal. */
-    default StackScope scope() {
-        return Principal.current().map(caller -> scopeOf(caller.user())).orElse(StackScope.ALL);
-    }
+    StackScope scope();
+
+    /** Returns a client that acts for the given principal on threads that have no principal. */
+    Control withDefault(Principal principal);
 
     /**
      * Returns a fingerprint of this manager's own copy of the state, without contacting other managers. Managers whose

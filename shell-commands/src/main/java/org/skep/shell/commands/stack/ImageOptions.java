@@ -14,6 +14,7 @@ import org.skep.api.command.Session;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.control.Control;
 import org.skep.control.Stacks;
+import org.skep.control.access.Principal;
 import org.skep.protocol.Platform;
 import org.skep.protocol.PreStartStep;
 import org.skep.protocol.RegistryLogins;
@@ -69,7 +70,8 @@ public final class ImageOptions {
                 if (needsLookup.test(service)) {
                     lookupsByImage.computeIfAbsent(
                             image(service),
-                            image -> executor.submit(() -> new DigestResolver(control.images(), session).pin(service)));
+                            image -> executor.submit(Principal.inherit(
+                                    () -> new DigestResolver(control.images(), session).pin(service))::run));
                 }
             }
             Map<String, ServiceSpec> pinnedSpecsByImage = new HashMap<>();

@@ -25,6 +25,7 @@ import org.skep.backups.repository.Target;
 import org.skep.backups.state.Job;
 import org.skep.backups.state.Restore;
 import org.skep.control.Control;
+import org.skep.control.access.Principal;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.images.ImageBackups;
@@ -64,7 +65,7 @@ public final class JobController implements Controller {
             View state = store.view();
             Job job = context.run().job();
             Target target = disk.target(new BackupTargets(state).get(job.target()));
-            VolumeRuns volumes = new VolumeRuns(store::localView, control, context);
+            VolumeRuns volumes = new VolumeRuns(store::localView, control.withDefault(Principal.DAEMON), context);
             return job.kind() == Job.Kind.VERIFY
                     ? new RestoreTest(context, target, volumes).run(state)
                     : new BackupWriter(context, target, volumes)

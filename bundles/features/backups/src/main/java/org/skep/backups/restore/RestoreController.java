@@ -20,6 +20,7 @@ import org.skep.backups.node.NodeDisk;
 import org.skep.backups.state.Job;
 import org.skep.backups.state.Restore;
 import org.skep.control.Control;
+import org.skep.control.access.Principal;
 import org.skep.control.server.ManagerStore;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Node;
@@ -46,7 +47,7 @@ public final class RestoreController implements Controller {
     public RestoreController(
             @Reference ManagerStore store, @Reference Control control, @Reference NodeQueries queries) {
         this.store = store;
-        this.control = control;
+        this.control = control.withDefault(Principal.DAEMON);
         this.queries = queries;
     }
 

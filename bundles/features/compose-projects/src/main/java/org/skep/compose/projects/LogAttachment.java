@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.control.Logs;
+import org.skep.control.access.Principal;
 import org.skep.control.status.TaskStatuses;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
@@ -38,7 +39,12 @@ public record LogAttachment(ProjectServices projectServices, Session session, bo
      * @param abortOnExit whether to return as soon as the first service exits
      */
     void follow(Set<String> serviceIds, Instant startTime, boolean abortOnExit) throws InterruptedException {
-        Thread logThread = new Thread(() -> printLogs(services(serviceIds), startTime), "compose-up-logs");
+        Principal.Work<Void, RuntimeException> logs = Principal.inherit(() -> {
+            new ProjectLogs(projectServices, session, prefixes, /* timestamps= */ false)
+                    .print(services(serviceIds), followAllLinesSince(startTime));
+            return null;
+        });
+        Thread logThread = new Thread(() -> printLogs(logs), "compose-up-logs");
         logThread.setDaemon(true);
         logThread.start();
         try {
@@ -61,10 +67,9 @@ public record LogAttachment(ProjectServices projectServices, Session session, bo
         return new Logs.Query(true, -1, since);
     }
 
-    private void printLogs(List<Service> services, Instant startTime) {
+    private void printLogs(Principal.Work<Void, RuntimeException> logs) {
         try {
-            new ProjectLogs(projectServices, session, prefixes, /* timestamps= */ false)
-                    .print(services, followAllLinesSince(startTime));
+            logs.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (SkepException e) {

@@ -19,6 +19,7 @@ import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
 import org.skep.api.swarm.Watch;
 import org.skep.control.Control;
+import org.skep.control.access.Principal;
 
 /** The {@link Swarm} service. Each bundle gets an instance that acts under the bundle's symbolic name. */
 @Component(scope = ServiceScope.BUNDLE)
@@ -32,7 +33,7 @@ public final class BundleSwarm implements Swarm {
         swarm = new PluginSwarm(
                 component.getUsingBundle().getSymbolicName(),
                 context,
-                new RemoteLeaderAccess(context.store(), control));
+                new RemoteLeaderAccess(context.store(), control.withDefault(Principal.DAEMON)));
     }
 
     @Deactivate

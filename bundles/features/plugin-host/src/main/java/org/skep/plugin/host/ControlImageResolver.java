@@ -6,6 +6,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.ImageResolver;
 import org.skep.control.Control;
+import org.skep.control.access.Principal;
 import org.skep.protocol.ContainerSpec;
 
 /** Resolves the image tags of services through this node's runtime. */
@@ -16,7 +17,7 @@ public final class ControlImageResolver implements ImageResolver {
 
     @Activate
     public ControlImageResolver(@Reference Control control) {
-        this.control = control;
+        this.control = control.withDefault(Principal.DAEMON);
     }
 
     @Override

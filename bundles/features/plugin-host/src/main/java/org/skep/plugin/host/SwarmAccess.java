@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.runtime.TaskUsage;
 import org.skep.control.Control;
+import org.skep.control.access.Principal;
 import org.skep.control.server.ManagerStore;
 import org.skep.protocol.Times;
 import org.skep.protocol.reach.Usage;
@@ -29,7 +30,10 @@ public final class SwarmAccess {
     @Activate
     public SwarmAccess(@Reference ManagerStore store, @Reference Control control, @Reference Loops loops) {
         context = new SwarmContext(
-                store, new PluginWatches(loops), taskIds -> measure(control, taskIds), InstantSource.system());
+                store,
+                new PluginWatches(loops),
+                taskIds -> measure(control.withDefault(Principal.DAEMON), taskIds),
+                InstantSource.system());
     }
 
     @Reference(

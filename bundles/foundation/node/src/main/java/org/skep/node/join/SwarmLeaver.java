@@ -11,6 +11,7 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.node.Departure;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.control.Control;
+import org.skep.control.access.Principal;
 import org.skep.node.lifecycle.LocalRoleController;
 import org.skep.node.lifecycle.ManagerServices;
 import org.skep.node.lifecycle.NodeLifecycle;
@@ -133,7 +134,7 @@ public record SwarmLeaver(
         }
         try {
             long deadline = System.nanoTime() + timeouts.stepDown().toNanos();
-            boolean accepted = new SelfDemotion(control.nodes(), node.nodeId()).request(deadline);
+            boolean accepted = new SelfDemotion(Principal.DAEMON.get(control::nodes), node.nodeId()).request(deadline);
             if (accepted && !services.await(roleController::isAssignedWorkerRole, deadline)) {
                 LOG.warn("Timed out waiting for this manager's demotion; leaving anyway");
             }

@@ -3,6 +3,7 @@ package org.skep.rpc.leader;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -340,7 +341,16 @@ final class LeaderCall<Q, A> extends ClientCall<Q, A> implements LeaderCallAttem
             fail(unknown);
             return;
         }
-        ClientCall<Reference, A> lookup = channel.newCall(policy.lookupMethod(method), options, LeaderRetryPolicy.READ);
+        ClientCall<Reference, A> lookup =
+                new SimpleForwardingClientCall<>(
+                        channel.newCall(policy.lookupMethod(method), options, LeaderRetryPolicy.READ)) {
+                    /** The headers name the caller, for whom the leader also authorizes the lookup. */
+                    @Override
+                    public void start(Listener<A> responses, Metadata lookupHeaders) {
+                        lookupHeaders.merge(headers);
+                        super.start(responses, lookupHeaders);
+                    }
+                };
         ClientCalls.asyncUnaryCall(lookup, policy.objectReference(request), new StreamObserver<>() {
             @Override
             public void onNext(A object) {

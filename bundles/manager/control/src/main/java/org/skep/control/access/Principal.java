@@ -10,11 +10,14 @@ import org.skep.api.command.Role;
 /**
  * An authenticated user. An entry point, such as the shell or the Docker API, binds the principal to the thread that
  * serves the user. Each client that {@link org.skep.control.Control} returns acts for the principal that was bound when
- * the client was obtained. Without a principal, a client acts for the daemon.
+ * the client was obtained. Without a principal, no client can be obtained.
  *
  * @param role evaluated for each check, because an admin may change the role during a session
  */
 public record Principal(String user, Supplier<Role> role) {
+
+    /** The daemon itself, for work that no user has caused. The name is not a valid user name. */
+    public static final Principal DAEMON = new Principal("(daemon)", () -> Role.ADMIN);
 
     // Child threads must not inherit the principal, because thread pools and loops that a command starts outlive the
     // command.
@@ -28,6 +31,19 @@ public record Principal(String user, Supplier<Role> role) {
 
     public static Optional<Principal> current() {
         return Optional.ofNullable(CURRENT.get());
+    }
+
+    /** Returns the error for a call without a principal. */
+    public static SkepException missing() {
+        return SkepException.state(
+                ErrorCodes.FORBIDDEN,
+                "the call is refused, because it is made neither for a user nor for the daemon",
+                "this is a bug in Skep or in a plug-in");
+    }
+
+    /** Returns work for another thread that has the principal of the current thread. */
+    public static <T, E extends Exception> Work<T, E> inherit(Work<T, E> work) {
+        return current().<Work<T, E>>map(principal -> () -> principal.run(work)).orElse(work);
     }
 
     /** Binds this principal to the current thread during the work. */

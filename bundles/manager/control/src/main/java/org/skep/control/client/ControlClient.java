@@ -26,6 +26,7 @@ import org.skep.control.Tasks;
 import org.skep.control.Upgrades;
 import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
+import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.control.server.endpoint.LocalControl;
 import org.skep.control.server.exec.ExecEvents;
@@ -53,6 +54,7 @@ public final class ControlClient implements Control {
     private final LocalNodeInfo node;
     private final InProcessControlChannel localChannel;
     private final LeaderStub leader;
+    private final Optional<Principal> defaultPrincipal;
 
     @Activate
     public ControlClient(
@@ -63,10 +65,35 @@ public final class ControlClient implements Control {
     ControlClient(LocalControl local, LocalNodeInfo node, LeaderChannels leaders, Duration leaderTimeout) {
         this.local = local;
         this.node = node;
+        this.defaultPrincipal = Optional.empty();
         this.localChannel = new InProcessControlChannel(local);
         this.leader = new LeaderStub(ControlGrpc.newBlockingV2Stub(
                         leaders.leader(Optional.of(localChannel.channel()), node::unavailableReason, leaderTimeout))
                 .withInterceptors(new FeatureLevelInterceptor(local)));
+    }
+
+    private ControlClient(ControlClient shared, Principal defaultPrincipal) {
+        this.local = shared.local;
+        this.node = shared.node;
+        this.localChannel = shared.localChannel;
+        this.leader = shared.leader;
+        this.defaultPrincipal = Optional.of(defaultPrincipal);
+    }
+
+    @Override
+    public ControlClient withDefault(Principal principal) {
+        return new ControlClient(this, principal);
+    }
+
+    /** Returns empty for the daemon, and throws without a principal. */
+    private Optional<Principal> user() {
+        Principal principal = Principal.current().or(() -> defaultPrincipal).orElseThrow(Principal::missing);
+        return principal.equals(Principal.DAEMON) ? Optional.empty() : Optional.of(principal);
+    }
+
+    @Override
+    public StackScope scope() {
+        return user().map(caller -> scopeOf(caller.user())).orElse(StackScope.ALL);
     }
 
     @Deactivate
@@ -148,7 +175,7 @@ public final class ControlClient implements Control {
     /** Returns the client for exec, stats and top. */
     @Override
     public TaskAccess taskAccess() {
-        Optional<Principal> caller = Principal.current();
+        Optional<Principal> caller = user();
         return new TaskAccessClient(
                 leader(), call -> caller.ifPresent(user -> local.authorizeForOlderLeader(user, call)));
     }
@@ -160,7 +187,7 @@ public final class ControlClient implements Control {
 
     @Override
     public Events events() {
-        Optional<Principal> caller = Principal.current();
+        Optional<Principal> caller = user();
         StackScope scope = scope();
         return (since, until, includeTasks, sink) -> local().events().follow(since, until, includeTasks, event -> {
             if (local.isVisible(event, scope)) {
@@ -172,7 +199,7 @@ public final class ControlClient implements Control {
 
     @Override
     public HostAccessGuard hostAccess() {
-        return local.hostAccess(node::restrictsOperators, scope());
+        return local.hostAccess(user(), node::restrictsOperators, scope());
     }
 
     /** Either copy of the users can be the first to receive a new limit. */
@@ -192,10 +219,9 @@ public final class ControlClient implements Control {
 
     @Override
     public LeaderStub leader() {
-        return Principal.current()
-                .map(caller -> new LeaderStub(leader.stub()
+        return user().map(caller -> new LeaderStub(leader.stub()
                         .withInterceptors(new CallerInterceptor(caller, scope().isLimited(), node, local))))
-                .orElse(leader);
+                .orElseGet(() -> new LeaderStub(leader.stub().withInterceptors(CallAuthorization.asDaemon())));
     }
 
     /** Returns the index and digest of this manager's copy of the state. */

@@ -28,6 +28,7 @@ import org.skep.api.node.NodeConfig;
 import org.skep.api.swarm.NodeQuery;
 import org.skep.api.swarm.NodeQueryHandler;
 import org.skep.control.Control;
+import org.skep.control.access.Principal;
 import org.skep.protocol.volume.SwarmRestoreMode;
 import org.skep.store.Store;
 import org.skep.store.backup.Backup;
@@ -147,7 +148,7 @@ public final class ScheduledBackups implements NodeQueryHandler<ScheduledBackups
 
     /** Returns the ID of the swarm. */
     private String write(Path file, Passphrase passphrase) throws IOException {
-        Backup backup = control.backups().take(node.hostname(), node.version());
+        Backup backup = Principal.DAEMON.get(control::backups).take(node.hostname(), node.version());
         DurableFile.write(file, BackupFile.seal(backup, passphrase));
         return backup.cluster().getId();
     }

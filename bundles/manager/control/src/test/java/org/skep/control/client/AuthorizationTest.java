@@ -410,6 +410,7 @@ class AuthorizationTest extends AuthorizationTestBase {
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             headers.discardAll(CallAuthorization.HEADER);
+            headers.put(CallAuthorization.DAEMON_HEADER, "true");
             return next.startCall(call, headers);
         }
     }

@@ -13,6 +13,7 @@ import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
 import org.skep.api.node.ManagerStart;
 import org.skep.api.node.SwarmMembership;
+import org.skep.control.access.Principal;
 import org.skep.control.server.LocalControlFixture;
 import org.skep.control.testing.FakeConsensus;
 import org.skep.protocol.Cluster;
@@ -47,6 +48,7 @@ public final class InMemoryManagers implements AutoCloseable {
         final SwarmMembership membership;
         final LocalNodeInfo node = new LocalNodeInfo();
         public final ControlClient control;
+        final ControlClient withoutPrincipal;
         private final LeaderTracker leaders = new LeaderTracker(threads);
         private InProcessManagerServer server;
 
@@ -67,7 +69,8 @@ public final class InMemoryManagers implements AutoCloseable {
             leaders.bindStore(store);
             leaders.bindConsensus(consensus);
             leaders.bindConnections(new Network());
-            control = new ControlClient(local.control(), node, leaders, leaderTimeout);
+            withoutPrincipal = new ControlClient(local.control(), node, leaders, leaderTimeout);
+            control = withoutPrincipal.withDefault(Principal.DAEMON);
             server = new InProcessManagerServer(local.control());
         }
 

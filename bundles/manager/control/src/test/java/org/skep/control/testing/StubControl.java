@@ -17,6 +17,7 @@ import org.skep.control.ServiceChanges;
 import org.skep.control.TaskAccess;
 import org.skep.control.Tasks;
 import org.skep.control.Upgrades;
+import org.skep.control.access.Principal;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.Secret;
@@ -124,5 +125,15 @@ public class StubControl implements Control {
     @Override
     public StackScope scopeOf(String user) {
         return StackScope.ALL;
+    }
+
+    @Override
+    public StackScope scope() {
+        return Principal.current().map(caller -> scopeOf(caller.user())).orElse(StackScope.ALL);
+    }
+
+    @Override
+    public Control withDefault(Principal principal) {
+        return this;
     }
 }

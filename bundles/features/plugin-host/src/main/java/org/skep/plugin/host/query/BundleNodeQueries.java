@@ -12,6 +12,7 @@ import org.skep.api.SkepException;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.NodeQuery;
 import org.skep.control.Control;
+import org.skep.control.access.Principal;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.extension.PluginQueryList;
 import org.skep.protocol.extension.PluginQueryResult;
@@ -28,7 +29,7 @@ public final class BundleNodeQueries implements NodeQueries {
     @Activate
     public BundleNodeQueries(ComponentContext component, @Reference Control control) {
         owner = component.getUsingBundle().getSymbolicName();
-        this.control = control;
+        this.control = control.withDefault(Principal.DAEMON);
     }
 
     @Override

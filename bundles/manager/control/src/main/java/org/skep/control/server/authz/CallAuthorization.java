@@ -1,6 +1,7 @@
 package org.skep.control.server.authz;
 
 import com.google.protobuf.Message;
+import io.grpc.ClientInterceptor;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener;
@@ -10,8 +11,10 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.MetadataUtils;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
@@ -34,7 +37,18 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
     public static final Metadata.Key<CallerIdentity> HEADER =
             Metadata.Key.of("skep-caller-bin", ProtoUtils.metadataMarshaller(CallerIdentity.getDefaultInstance()));
 
+    /** Marks the calls of {@link Principal#DAEMON}. A leader of version 0.3 would take {@link #HEADER} for a user. */
+    public static final Metadata.Key<String> DAEMON_HEADER =
+            Metadata.Key.of("skep-daemon", Metadata.ASCII_STRING_MARSHALLER);
+
     private static final Context.Key<CallAuthorization> CURRENT = Context.key("skep-authorization");
+
+    /** Makes the calls of a stub the calls of {@link Principal#DAEMON}. */
+    public static ClientInterceptor asDaemon() {
+        Metadata headers = new Metadata();
+        headers.put(DAEMON_HEADER, "true");
+        return MetadataUtils.newAttachHeadersInterceptor(headers);
+    }
 
     /** Returns the authorization of the current gRPC call; empty for the daemon's own calls. */
     public static Optional<CallAuthorization> current() {
@@ -93,8 +107,10 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
     /**
      * Puts the caller into the gRPC context. Also checks the role from the request header, because some methods act
      * before they read the state.
+     *
+     * @param hasOlderManagers whether a manager may run version 0.3, whose daemon sends no principal
      */
-    public static final class Interceptor implements ServerInterceptor {
+    public record Interceptor(BooleanSupplier hasOlderManagers) implements ServerInterceptor {
 
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -102,17 +118,20 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
             CallerIdentity caller = headers.get(HEADER);
             AtomicReference<Object> firstMessage = new AtomicReference<>();
             CallAuthorization authorization = null;
-            if (caller != null) {
-                authorization = new CallAuthorization(caller, call.getMethodDescriptor(), firstMessage::get);
-                try {
+            try {
+                MethodPermissions.declared(call.getMethodDescriptor());
+                if (caller != null) {
+                    authorization = new CallAuthorization(caller, call.getMethodDescriptor(), firstMessage::get);
                     authorization.check(UserRules.role(caller.getRole()));
                     if (caller.getLimited()) {
                         LimitedMethods.checkMethod(call.getMethodDescriptor());
                     }
-                } catch (SkepException e) {
-                    call.close(RemoteErrors.status(e), RemoteErrors.trailers(e));
-                    return new ServerCall.Listener<>() {};
+                } else if (!headers.containsKey(DAEMON_HEADER) && !hasOlderManagers.getAsBoolean()) {
+                    throw Principal.missing();
                 }
+            } catch (SkepException e) {
+                call.close(RemoteErrors.status(e), RemoteErrors.trailers(e));
+                return new ServerCall.Listener<>() {};
             }
             ServerCall.Listener<Q> listener =
                     Contexts.interceptCall(Context.current().withValue(CURRENT, authorization), call, headers, next);

@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
@@ -13,60 +12,19 @@ import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
+import org.skep.protocol.access.MethodAccess;
 import org.skep.store.View;
 
-/** The methods of the Control API that a user who is limited to stacks may call. All other methods are refused. */
+/** Applies the stack rule of a Control API method to a user who is limited to stacks. */
 final class LimitedMethods {
-
-    /** The object that a request changes. */
-    private enum Target {
-        /** The method reads a {@link StackView}, or creates an object. */
-        NONE,
-        STACK,
-        SERVICE,
-        NETWORK,
-        SECRET,
-        CONFIG
-    }
 
     /** The fields in which requests name their target, in order of precedence. */
     private static final List<String> TARGET_FIELDS = List.of("stack", "reference", "id");
 
     private LimitedMethods() {}
 
-    private static Optional<Target> target(MethodDescriptor<?, ?> method) {
-        return Optional.ofNullable(
-                switch (method.getBareMethodName()) {
-                    case "ListServices",
-                            "GetService",
-                            "GetServiceHistory",
-                            "ExplainService",
-                            "GetStackHistory",
-                            "CreateService" -> Target.NONE;
-                    case "ListTasks",
-                            "ListTasksOfService",
-                            "ListTasksOnNode",
-                            "GetTask",
-                            "ReadLogs",
-                            "Exec",
-                            "GetUsage",
-                            "GetProcesses" -> Target.NONE;
-                    case "ListNodes", "GetNode", "GetCluster", "GetManagers", "ListVolumes", "GetVolume" -> Target.NONE;
-                    case "ListNetworks", "GetNetwork", "CreateNetwork" -> Target.NONE;
-                    case "ListSecrets", "GetSecret", "GetSecretHistory", "CreateSecret" -> Target.NONE;
-                    case "ListConfigs", "GetConfig", "GetConfigHistory", "CreateConfig" -> Target.NONE;
-                    case "GetStateIndex", "CommitPluginTransaction", "QueryNodes" -> Target.NONE;
-                    case "DeployStack", "RollbackStack", "RemoveStack" -> Target.STACK;
-                    case "UpdateService", "RollbackService", "RemoveService" -> Target.SERVICE;
-                    case "RemoveNetwork" -> Target.NETWORK;
-                    case "UpdateSecret", "RelabelSecret", "RemoveSecret" -> Target.SECRET;
-                    case "UpdateConfig", "RelabelConfig", "RemoveConfig" -> Target.CONFIG;
-                    default -> null;
-                });
-    }
-
     static void checkMethod(MethodDescriptor<?, ?> method) {
-        if (target(method).isEmpty()) {
+        if (MethodPermissions.declared(method).getStacks() == MethodAccess.StackRule.REFUSED) {
             throw SkepException.user(
                     ErrorCodes.FORBIDDEN,
                     "the call " + method.getBareMethodName() + " is not available to a user who is limited to stacks",
@@ -77,13 +35,14 @@ final class LimitedMethods {
     /** Hides the objects of other stacks from a change, whose transaction reads the whole state. */
     static void checkTarget(MethodDescriptor<?, ?> method, Message request, View view, StackScope scope) {
         View visible = StackView.of(view, scope);
-        switch (target(method).orElseThrow()) {
-            case NONE -> {}
-            case STACK -> scope.require(reference(request));
-            case SERVICE -> ReferenceResolver.resolve("service", reference(request), visible.services(), Names::of);
-            case NETWORK -> ReferenceResolver.resolve("network", reference(request), visible.networks(), Names::of);
-            case SECRET -> new ContentReader<>(ContentKind.SECRET, visible).find(reference(request));
-            case CONFIG -> new ContentReader<>(ContentKind.CONFIG, visible).find(reference(request));
+        switch (MethodPermissions.declared(method).getStacks()) {
+            case FILTERED -> {}
+            case REFUSED, STACK_RULE_UNSET, UNRECOGNIZED -> checkMethod(method);
+            case OWN_STACK -> scope.require(reference(request));
+            case OWN_SERVICE -> ReferenceResolver.resolve("service", reference(request), visible.services(), Names::of);
+            case OWN_NETWORK -> ReferenceResolver.resolve("network", reference(request), visible.networks(), Names::of);
+            case OWN_SECRET -> new ContentReader<>(ContentKind.SECRET, visible).find(reference(request));
+            case OWN_CONFIG -> new ContentReader<>(ContentKind.CONFIG, visible).find(reference(request));
         }
     }
 

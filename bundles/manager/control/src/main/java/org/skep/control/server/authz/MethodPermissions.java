@@ -1,52 +1,34 @@
 package org.skep.control.server.authz;
 
 import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.control.access.Permission;
+import org.skep.protocol.access.Access;
+import org.skep.protocol.access.MethodAccess;
 
-/** The permission that each method of the Control API needs. */
+/** Reads the option {@code access} of the methods in {@code control.proto}. */
 final class MethodPermissions {
 
     private MethodPermissions() {}
 
-    /**
-     * Returns the permission for a method. A method that is not listed requires an admin, unless the method is declared
-     * free of side effects.
-     */
     static Permission of(MethodDescriptor<?, ?> method) {
-        return switch (method.getBareMethodName()) {
-            case "ReadLogs" -> Permission.READ;
-            case "CreateService",
-                    "UpdateService",
-                    "RollbackService",
-                    "RemoveService",
-                    "DeployStack",
-                    "RollbackStack",
-                    "RemoveStack" -> Permission.MANAGE_SERVICES;
-            case "CreateNetwork", "RemoveNetwork" -> Permission.MANAGE_NETWORKS;
-            case "CreateVolume", "UpdateVolume", "MoveVolume", "RemoveVolume", "FindVolumeCopies" ->
-                Permission.MANAGE_VOLUMES;
-            case "CreateSecret",
-                    "UpdateSecret",
-                    "RelabelSecret",
-                    "RemoveSecret",
-                    "CreateConfig",
-                    "UpdateConfig",
-                    "RelabelConfig",
-                    "RemoveConfig" -> Permission.MANAGE_SECRETS;
-            case "Login", "Logout" -> Permission.USE_REGISTRIES;
-            case "SetVolumeBackupPolicy", "BackUpVolume", "RestoreVolume", "CancelVolumeBackup" ->
-                Permission.MANAGE_VOLUMES;
-            case "Exec" -> Permission.EXEC;
-            case "UpdateNode", "RemoveNode" -> Permission.MANAGE_NODES;
-            case "CommitPluginTransaction" -> Permission.MANAGE_SERVICES;
-            case "CreatePlugin", "UpdatePlugin", "RemovePlugin", "SetPluginSettings" -> Permission.MANAGE_PLUGINS;
-            case "PurgePlugin" -> Permission.MANAGE_PLUGINS;
-            case "ChangeUser" -> Permission.MANAGE_USERS;
-            // This method only reads, but its response contains all secrets.
-            case "ListObjects" -> Permission.MANAGE_SWARM;
-            // These methods only read, but their responses describe the hosts outside the swarm's tasks.
-            case "GetMigration", "QueryEngines" -> Permission.MANAGE_SWARM;
-            default -> method.isSafe() ? Permission.READ : Permission.MANAGE_SWARM;
-        };
+        return Permission.valueOf(declared(method).getPermission().name());
+    }
+
+    /** @throws SkepException if the method does not declare both its permission and its stack rule */
+    static MethodAccess declared(MethodDescriptor<?, ?> method) {
+        MethodAccess access = method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema
+                ? schema.getMethodDescriptor().getOptions().getExtension(Access.access)
+                : MethodAccess.getDefaultInstance();
+        if (access.getPermission() == MethodAccess.Permission.PERMISSION_UNSET
+                || access.getStacks() == MethodAccess.StackRule.STACK_RULE_UNSET) {
+            throw SkepException.state(
+                    ErrorCodes.FORBIDDEN,
+                    "the call " + method.getBareMethodName() + " declares no permission or no stack rule",
+                    "add the option \"access\" in control.proto");
+        }
+        return access;
     }
 }

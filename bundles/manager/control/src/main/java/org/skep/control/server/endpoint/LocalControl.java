@@ -1,6 +1,7 @@
 package org.skep.control.server.endpoint;
 
 import com.google.protobuf.Message;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -151,20 +152,28 @@ public final class LocalControl {
                 .isPresent();
     }
 
+    /** Also true without a state, in which case the call fails with an error that makes its client try again. */
+    boolean predatesDaemonPrincipal() {
+        return store.findStore()
+                .flatMap(present -> present.view().cluster())
+                .filter(cluster -> cluster.getFeatureLevel() >= FeatureLevel.SAFETY_RULES)
+                .isEmpty();
+    }
+
     /** Authorizes a request on this manager if the leader may run an older version that does not authorize requests. */
     public void authorizeForOlderLeader(Principal caller, Message request) {
         store.findStore().ifPresent(present -> new OlderLeaderCheck(present.view(), caller).check(request));
     }
 
     /**
-     * Returns the host access checks for the current principal.
+     * Returns the host access checks for a user, or for the daemon if the caller is empty.
      *
      * @param localSetting reports whether operators are restricted; used on a node without a store, such as a worker
      */
-    public HostAccessGuard hostAccess(BooleanSupplier localSetting, StackScope scope) {
+    public HostAccessGuard hostAccess(Optional<Principal> caller, BooleanSupplier localSetting, StackScope scope) {
         return new LocalHostAccessGuard(
                 store,
-                Principal.current(),
+                caller,
                 scope,
                 () -> scope.isLimited()
                         || store.findStore()
