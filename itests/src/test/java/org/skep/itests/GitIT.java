@@ -185,7 +185,7 @@ class GitIT {
 
     @Test
     @Requires(REGISTRY)
-    void aSyncKeepsTheNewDigestOfAFollowedTag() throws Exception {
+    void keepsTheNewDigestOfAFollowedTagAndWaitsForALateImage() throws Exception {
         GitRepository repository = new GitRepository(directory.resolve("site"));
         LocalRegistry.Password password = LocalRegistry.Password.FIRST;
         try (GitSshServer server = new GitSshServer(repository, "127.0.0.1", directory);
@@ -196,9 +196,9 @@ class GitIT {
             String compose = COMPOSE.formatted("image: " + image).replace("command:", "entrypoint:");
             repository.commit("compose.yaml", compose);
             skep("secret create site-key " + server.clientKey());
-            node.skep("stack deploy --with-registry-auth --git " + server.url()
-                            + " --git-secret site-key --git-host-key " + server.hostKey() + " site")
-                    .expect(0);
+            String deploy = "stack deploy --with-registry-auth --git " + server.url()
+                    + " --git-secret site-key --git-host-key " + server.hostKey() + " site";
+            node.skep(deploy).expect(0);
             String inspect = "service inspect --format '{{.Spec.TaskTemplate.ContainerSpec.Image}}' site_web";
             String first = skep(inspect);
 
@@ -213,6 +213,18 @@ class GitIT {
 
             node.skep("stack sync site").expect(0);
             assertThat(skep(inspect)).isEqualTo(second);
+
+            String tasks = "stack ps -q --filter desired-state=running site";
+            String serving = skep(tasks);
+            String early = repository.commit("compose.yaml", compose.replace("web:v1", "web:v3"));
+            assertThat(node.skep(deploy + " --rollback-on-failure --git-interval 10s")
+                            .expect(1)
+                            .err())
+                    .contains("cannot get the image: no such image");
+            assertThat(skep(tasks)).isEqualTo(serving);
+            registry.push("web:v1", "web:v3", password);
+            awaitListed("site", "{{.Sync}} {{.Commit}}", "synced " + early);
+            assertThat(skep(tasks)).isNotEqualTo(serving);
             skep("stack rm site");
         }
     }

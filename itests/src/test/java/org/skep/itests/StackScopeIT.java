@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.testing.FreePort;
 import org.skep.api.testing.Requires;
 import org.skep.git.testing.GitRepository;
 import org.skep.git.testing.GitSshServer;
@@ -326,6 +327,10 @@ class StackScopeIT {
                 LIMITED,
                 build.formatted("skep.internal/vault-built-app", ""),
                 "no such image",
+                build.formatted("$${I%.x}", "").replace("FROM", "ARG I=vault-built-app.x\\nFROM"),
+                "cannot determine the images",
+                build.formatted("busybox AS a\\nONBUILD COPY --from=vault-built-app /key /\\nFROM a", ""),
+                "no such image",
                 build.formatted("vault-built-app", ""),
                 "no such image",
                 "image: skep.internal/vault-built-app, " + build.formatted("busybox", ""),
@@ -343,6 +348,23 @@ class StackScopeIT {
                         .expect(1)
                         .err())
                 .contains(LIMITED);
+    }
+
+    @Test
+    void anIdPrefixOfAnOwnSecretDoesNotOpenAnotherSecretToGit() throws IOException {
+        String prefix = sshAs("ci", "x", "secret create --label com.docker.stack.namespace=mine mine_git -")
+                .expectSuccess()
+                .substring(0, 8);
+        sshAs("local", "token", "secret create " + prefix + " -").expectSuccess();
+
+        assertThat(sshAs(
+                                "ci",
+                                "",
+                                "stack deploy --git https://127.0.0.1:" + FreePort.next() + "/shop --git-secret "
+                                        + prefix + " mine-git")
+                        .expect(1)
+                        .err())
+                .contains("no such secret: " + prefix);
     }
 
     @Test

@@ -16,6 +16,7 @@ import org.skep.api.swarm.Swarm;
 import org.skep.git.SyncState.Attempt;
 import org.skep.git.SyncState.Check;
 import org.skep.git.SyncState.Deployed;
+import org.skep.git.SyncState.ImageRetries;
 import org.skep.git.SyncState.Release;
 import org.skep.git.remote.Repositories;
 
@@ -42,9 +43,11 @@ record SyncOperation(GitStack stack, Instant start, DeployLog log, Repositories 
     @Override
     public void run(Swarm swarm) throws InterruptedException {
         try {
-            Optional<Download> download = check(swarm);
+            Optional<ImageRetries> retry = findArrivedImage();
+            Optional<Attempt> finished = finishedAttempt().filter(attempt -> retry.isEmpty());
+            Optional<Download> download = check(swarm, finished);
             if (download.isPresent()) {
-                deployIfChanged(swarm, download.get());
+                deployIfChanged(swarm, download.get(), finished, retry);
             }
         } catch (InterruptedException e) {
             if (swarm.now().isBefore(start.plus(TIMEOUT).minus(TIMEOUT_TOLERANCE))) {
@@ -68,7 +71,26 @@ record SyncOperation(GitStack stack, Instant start, DeployLog log, Repositories 
         return stack.get(SyncState.ATTEMPT).filter(attempt -> !isForced() && attempt.state() != Attempt.State.BUILDING);
     }
 
-    private Optional<Download> check(Swarm swarm) throws InterruptedException {
+    /** CI often pushes an image after its commit. Returns the retries including the image, once the image exists. */
+    private Optional<ImageRetries> findArrivedImage() throws InterruptedException {
+        Optional<String> image = finishedAttempt().flatMap(Attempt::missingImage);
+        if (image.isEmpty()) {
+            return Optional.empty();
+        }
+        String tree = finishedAttempt().orElseThrow().tree();
+        List<String> images = new ArrayList<>();
+        stack.get(SyncState.IMAGE_RETRIES)
+                .filter(retries -> retries.tree().equals(tree))
+                .ifPresent(retries -> images.addAll(retries.images()));
+        if (images.contains(image.get()) || !deployer.imageExists(stack.source().user(), image.get())) {
+            return Optional.empty();
+        }
+        images.add(image.get());
+        return Optional.of(new ImageRetries(tree, images));
+    }
+
+    /** @param finished the attempt that must not be repeated */
+    private Optional<Download> check(Swarm swarm, Optional<Attempt> finished) throws InterruptedException {
         String newest = stack.newestCommit();
         boolean connected = false;
         Optional<Download> download = Optional.empty();
@@ -77,7 +99,7 @@ record SyncOperation(GitStack stack, Instant start, DeployLog log, Repositories 
                 repositories.connect(stack.source().authorize(stack.name(), deployer, stack.view()))) {
             newest = head.commit();
             connected = true;
-            if (!finishedAttempt().map(Attempt::commit).equals(Optional.of(newest))) {
+            if (!finished.map(Attempt::commit).equals(Optional.of(newest))) {
                 download = Optional.of(new Download(newest, head.download()));
             }
         } catch (SkepException e) {
@@ -111,10 +133,12 @@ record SyncOperation(GitStack stack, Instant start, DeployLog log, Repositories 
         return error;
     }
 
-    private void deployIfChanged(Swarm swarm, Download download) throws InterruptedException {
+    private void deployIfChanged(
+            Swarm swarm, Download download, Optional<Attempt> finished, Optional<ImageRetries> retry)
+            throws InterruptedException {
         String commit = download.commit();
         String tree = download.snapshot().tree();
-        if (finishedAttempt().map(Attempt::tree).equals(Optional.of(tree))) {
+        if (finished.map(Attempt::tree).equals(Optional.of(tree))) {
             StateWriter.apply(swarm, stack, state -> adopt(state, commit));
             return;
         }
@@ -123,6 +147,7 @@ record SyncOperation(GitStack stack, Instant start, DeployLog log, Repositories 
         Attempt attempt = new Attempt(commit, tree, Attempt.State.BUILDING, "");
         StateWriter.apply(swarm, stack, state -> {
             state.put(SyncState.ATTEMPT, attempt);
+            retry.ifPresent(retries -> state.put(SyncState.IMAGE_RETRIES, retries));
             log.store(state);
         });
         long before = newestRevision(new GitStack(stack.name(), stack.source(), swarm.view()).revisions());

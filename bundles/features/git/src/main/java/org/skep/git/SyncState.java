@@ -3,7 +3,9 @@ package org.skep.git;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.SwarmTransaction;
 
@@ -26,6 +28,7 @@ public final class SyncState {
     static final ResourceType<Deployed> DEPLOYED = ResourceType.of("deployed", Deployed.class);
     static final ResourceType<Drift> DRIFT = ResourceType.of("drift", Drift.class);
     static final ResourceType<Rollbacks> ROLLBACKS = ResourceType.of("rollbacks", Rollbacks.class);
+    static final ResourceType<ImageRetries> IMAGE_RETRIES = ResourceType.of("image-retries", ImageRetries.class);
     static final ResourceType<Log> LOG = ResourceType.of("log", Log.class);
 
     private SyncState() {}
@@ -43,6 +46,7 @@ public final class SyncState {
                         DEPLOYED,
                         DRIFT,
                         ROLLBACKS,
+                        IMAGE_RETRIES,
                         LOG)
                 .forEach(type -> tx.delete(type, stack));
     }
@@ -70,7 +74,20 @@ public final class SyncState {
      */
     public record Attempt(String commit, String tree, State state, String error) {
 
-        /** The progress of an attempt. Only an attempt that ends in {@code BUILDING} is repeated. */
+        /** Nodes report only the text of an error. */
+        private static final Pattern MISSING_IMAGE =
+                Pattern.compile("no such image: (\\S*\\w)|image (\\S+) is not on this node and cannot be pulled");
+
+        /** Returns the image for lack of which the attempt has failed. */
+        Optional<String> missingImage() {
+            return MISSING_IMAGE
+                    .matcher(error)
+                    .results()
+                    .findFirst()
+                    .map(found -> found.group(found.group(1) == null ? 2 : 1));
+        }
+
+        /** The progress of an attempt. An attempt is repeated if it ends in {@code BUILDING}, or lacked an image. */
         public enum State {
             BUILDING,
             DEPLOYING,
@@ -98,6 +115,9 @@ public final class SyncState {
             return new Release(commit, revision, services, false);
         }
     }
+
+    /** The images that have appeared after an attempt with this tree failed. Each image causes only one retry. */
+    public record ImageRetries(String tree, List<String> images) {}
 
     /** The last commit whose release has succeeded, or that a rollback has restored. */
     public record Deployed(String commit) {}

@@ -53,6 +53,7 @@ final class GitFixture implements Repositories, StackDeployer, AutoCloseable {
     final List<String> deploys = new ArrayList<>();
 
     int checks;
+    List<String> registry = List.of();
     Optional<SkepException> connectError = Optional.empty();
     Optional<SkepException> userError = Optional.empty();
     Map<String, String> drift = Map.of();
@@ -185,10 +186,18 @@ final class GitFixture implements Repositories, StackDeployer, AutoCloseable {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
+        if (content[1].equals("unpulled")) {
+            throw SkepException.state("DEPLOY_FAILED", "no such image: host:5000/web:2: manifest unknown", "");
+        }
         if (content[1].equals("broken")) {
             throw SkepException.state("DEPLOY_FAILED", "cannot build web", "");
         }
         swarm.deployStack(stack, content[0], web(content[1]));
+    }
+
+    @Override
+    public boolean imageExists(StackUser user, String image) {
+        return registry.contains(image);
     }
 
     @Override

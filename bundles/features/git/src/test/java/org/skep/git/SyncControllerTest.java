@@ -10,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +90,18 @@ class SyncControllerTest {
         release("c4", "v2");
         assertThat(git.deploys).containsExactly("c1", "c2", "c3", "c4");
         assertThat(git.conditions()).isEmpty();
+    }
+
+    @Test
+    void retriesACommitOnceWhenItsImageAppears() {
+        git.pushAndPoll("c2", "unpulled");
+        pollOften();
+        assertThat(git.deploys).containsExactly("c1", "c2");
+
+        git.registry = List.of("host:5000/web:2");
+        pollOften();
+
+        assertThat(git.deploys).containsExactly("c1", "c2", "c2");
     }
 
     @Test

@@ -84,7 +84,18 @@ public final class ShellStackDeployer implements StackDeployer {
         principal.require(Permission.MANAGE_SERVICES, () -> "deploying stack " + stack);
         control.scopeOf(user.name()).require(stack);
         principal.<Void, RuntimeException>run(() -> {
-            secrets.forEach(control.secrets()::get);
+            for (String name : secrets) {
+                // The plug-in reads the secret by its name, so a match of an ID is another secret.
+                if (!control.secrets()
+                        .get(name)
+                        .getSpec()
+                        .getAnnotations()
+                        .getName()
+                        .equals(name)) {
+                    throw SkepException.user(
+                            ErrorCodes.NOT_FOUND, "no such secret: " + name, "use the secret's name, not its ID");
+                }
+            }
             return null;
         });
     }
@@ -103,13 +114,26 @@ public final class ShellStackDeployer implements StackDeployer {
     }
 
     @Override
+    public boolean imageExists(StackUser user, String image) {
+        try {
+            return new Principal(user.name(), () -> role(user))
+                    .get(control::images)
+                    .resolve(image, /* useSwarmCredentials= */ true)
+                    .isPresent();
+        } catch (SkepException e) {
+            return false;
+        }
+    }
+
+    @Override
     public Map<String, String> drift(String stack, long revision) {
         RollbackStackRequest request = RollbackStackRequest.newBuilder()
                 .setStack(stack)
                 .setRevision(revision)
                 .setDryRun(true)
                 .build();
-        return StackDrift.of(
-                control.leader().list(leader -> leader.rollbackStack(request), StackChangeList::getChangesList));
+        return StackDrift.of(control.withDefault(Principal.DAEMON)
+                .leader()
+                .list(leader -> leader.rollbackStack(request), StackChangeList::getChangesList));
     }
 }

@@ -29,7 +29,9 @@ public record GitLocation(String url, String ref, String directory) {
         }
         String[] parts = text.split("#", 2);
         if (CREDENTIALS.matcher(parts[0]).matches()) {
-            throw invalid("the URL contains credentials", "store the token in a secret, and use --git-secret");
+            throw invalid(
+                    "the URL contains a user name or a token",
+                    "remove \"USER@\" from an HTTPS URL, and store USER:TOKEN in the secret of --git-secret");
         }
         if (!SUPPORTED_URL.matcher(parts[0]).matches()) {
             throw invalid(

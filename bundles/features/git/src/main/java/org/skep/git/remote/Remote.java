@@ -27,4 +27,22 @@ public record Remote(
     Optional<String> credentialText() {
         return credentials.map(secret -> secret.reveal().replace("\uFEFF", "").strip());
     }
+
+    /** Only a hint for a refused login, because a password can have any of these forms. */
+    Optional<String> describeMalformedToken() {
+        String text = credentialText().orElse("");
+        if (location.usesSsh()) {
+            return Optional.empty();
+        }
+        if (text.contains("\0") || text.contains("\uFFFD")) {
+            return Optional.of("is in UTF-16 or another encoding");
+        }
+        if (text.lines().count() > 1) {
+            return Optional.of("has several lines");
+        }
+        if (text.matches("(export\\s+)?\\w+\\s*=[^=].*")) {
+            return Optional.of("has the form NAME=VALUE");
+        }
+        return text.matches(".*([\"']).*\\1") ? Optional.of("has quotes") : Optional.empty();
+    }
 }

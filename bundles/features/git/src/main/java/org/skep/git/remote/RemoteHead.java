@@ -80,7 +80,9 @@ final class RemoteHead implements Repositories.Head {
                 .orElseThrow(() -> SkepException.user(
                         "GIT_REF_NOT_FOUND",
                         name.isEmpty() ? "the repository has no default branch" : "there is no branch or tag " + name,
-                        "push the branch, or name another branch after #"));
+                        name.matches("[0-9a-fA-F]{7,64}")
+                                ? "commit IDs are not supported: tag the commit, and name the tag after #"
+                                : "push the branch, or name another branch after #"));
     }
 
     @Override
@@ -160,7 +162,12 @@ final class RemoteHead implements Repositories.Head {
         String message = Objects.requireNonNullElse(root.getMessage(), root.toString())
                 .replace(remote.location().url() + ": ", "");
         return message.matches("(?is).*(not authorized|not permitted|authentication).*")
-                ? failed("the server has refused access", "name a secret with a valid token in --git-secret")
+                ? failed(
+                        "the server has refused access",
+                        remote.describeMalformedToken()
+                                .map(form -> "the secret of --git-secret " + form
+                                        + "; store only TOKEN or USER:TOKEN, in UTF-8")
+                                .orElse("name a secret with a valid token in --git-secret"))
                 : failed(message, "");
     }
 

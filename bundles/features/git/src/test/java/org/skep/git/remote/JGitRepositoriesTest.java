@@ -9,12 +9,14 @@ import static org.skep.api.testing.Requirement.SSH;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
@@ -202,6 +204,29 @@ class JGitRepositoriesTest {
                     .hasMessageContaining("the server redirects to https://127.0.0.1:");
             assertThat(other.authorizations()).isEmpty();
         }
+    }
+
+    @Test
+    void hintsSayWhatToWrite() throws IOException {
+        String token = GitHttpsServer.TOKEN;
+        Map.of(
+                        remote(https.url(), "'" + token + "'"),
+                        "has quotes",
+                        remote(https.url(), "export TOKEN=" + token),
+                        "NAME=VALUE",
+                        remote(
+                                https.url(),
+                                new String(token.getBytes(StandardCharsets.UTF_16), StandardCharsets.UTF_8)),
+                        "UTF-16",
+                        over("https", "#0123abc"),
+                        "commit IDs are not supported")
+                .forEach((remote, hint) -> assertThatThrownBy(() -> commit(remote))
+                        .isInstanceOfSatisfying(
+                                SkepException.class,
+                                e -> assertThat(e.line()).contains(hint).doesNotContain(token)));
+        assertThatThrownBy(() -> GitLocation.parse("https://acme@example.com/shop"))
+                .isInstanceOfSatisfying(
+                        SkepException.class, e -> assertThat(e.hint()).contains("remove \"USER@\""));
     }
 
     private void assertInvalid(Remote remote, String message) {

@@ -20,7 +20,7 @@ public interface StackDeployer {
     StackUser userOf(Session session);
 
     /**
-     * Checks that the user may currently deploy the stack and use the secrets.
+     * Checks that the user may currently deploy the stack and use the secrets with these names.
      *
      * @throws org.skep.api.SkepException {@code USER_REMOVED}, {@code FORBIDDEN} or {@code NOT_FOUND}
      */
@@ -40,6 +40,9 @@ public interface StackDeployer {
      */
     void deploy(StackUser user, String stack, List<String> flags, InputStream archive, Consumer<String> output)
             throws InterruptedException;
+
+    /** Whether a registry has the image now, and lets the user read it. Waits up to about 10 seconds. */
+    boolean imageExists(StackUser user, String image) throws InterruptedException;
 
     /**
      * Compares the services of a stack with one of the stack's revisions. A replica count that a plug-in manages is no

@@ -117,7 +117,8 @@ final class MountDraft {
         return where.resolve(mount.getSource()).flatMap(path -> {
             if (!path.startsWith("/")) {
                 where.error("the path " + ProblemCollector.quote(mount.getSource())
-                        + " must be absolute, because the project directory does not exist on the hosts");
+                        + " must be absolute, because the project directory does not exist on the hosts;"
+                        + " to give the tasks a file of the project, use \"configs\"");
                 return Optional.empty();
             }
             return Optional.of(mount.setType(Mount.Type.BIND)
