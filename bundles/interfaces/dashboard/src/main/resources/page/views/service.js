@@ -46,7 +46,7 @@ function countRevisions({ tasks, replicas }) {
 const canaryNotice = (it, problem) =>
   h('div', { key: 'canaries', class: `notice ${problem || it.phase === 'stuck' ? 'bad' : 'moving'}` },
     h('p', null, h('strong', null, withRelativeTimes(capitalize(it.update)))),
-    problem && h('p', { class: 'reason' }, problem),
+    it.phase === 'stuck' && listReasons(it).slice(0, 6).map(line => h('p', { class: 'reason' }, withRelativeTimes(line))),
     h('div', { class: 'buttons' },
       it.promotable && commandButton('Promote', {
         title: `Replace all old tasks of ${it.name}?`,

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -92,6 +93,26 @@ abstract class OrchestrationCases extends SharedSwarmCases {
                 .hasSizeBetween(300, 302);
         assertThat(swarm.skep("service logs --raw --since " + middle + " clock").lines())
                 .hasSizeBetween(299, 301);
+    }
+
+    @Test
+    void keepsTheOldTasksUntilSomeNodeHasTheImage() {
+        String image = "127.0.0.1:9/web:late";
+        swarm.skep("service create --name web --replicas 2 --update-monitor 100ms --stop-signal KILL web:v1");
+        Set<String> tasks = swarm.runningTasks("web");
+
+        assertThat(hosts.get(1)
+                        .skep("service update --image " + image + " web")
+                        .expect(1)
+                        .err())
+                .contains("update paused because node host", "cannot get the image");
+        assertThat(swarm.runningTasks("web")).isEqualTo(tasks);
+
+        hosts.get(3).run("docker", "tag", "web:v2", image).expectSuccess();
+        swarm.skep("service update web");
+
+        assertThat(tasksByNode("web")).isEqualTo(Map.of("host3", 2L));
+        assertThat(swarm.skep("service ps web")).doesNotContain("Rejected");
     }
 
     @Test

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.monitor.Cell;
+import org.skep.api.monitor.DashboardSection;
 import org.skep.api.swarm.NodeQuery;
 import org.skep.api.swarm.NodeQueryHandler;
 import org.skep.api.swarm.ServiceInfo;
@@ -172,6 +174,21 @@ class ReleaseControllersTest {
         pass(10);
 
         assertThat(service().updateMessage()).as(situation).contains(message);
+    }
+
+    @Test
+    void showsBothRevisionsInTheDashboard() {
+        periods = List.of(new Period(0, 80, 0, 20, 10));
+
+        DashboardSection.Content content = new RevisionSection(
+                        swarm.swarm(), new FakeNodeQueries(any -> Optional.of(node)))
+                .content(DashboardSection.Page.SERVICE, "web");
+
+        assertThat(content.rows())
+                .extracting(row ->
+                        row.cells().subList(0, 3).stream().map(Cell::text).toList())
+                .containsExactly(List.of("Canaries", "20", "50%"), List.of("Old tasks", "80", "0%"));
+        assertThat(content.problem()).startsWith("Canaries fail");
     }
 
     @Test
