@@ -43,6 +43,8 @@ public final class TarStream extends FilterInputStream {
                 packer.write(out);
             } catch (IOException e) {
                 failure.set(e);
+            } catch (RuntimeException | Error e) {
+                failure.set(new IOException("cannot write the archive: " + e, e));
             }
         } catch (IOException e) {
             failure.compareAndSet(null, e);
