@@ -62,6 +62,8 @@ public record DnsSettings(
         if (setting.equals(IngressSettings.DNS_OPTIONS)) {
             boolean valid = split(value).allMatch(entry -> entry.matches("\\w+=\\P{Cntrl}*"));
             IngressSettings.require(valid, setting, value, "a list of KEY=VALUE, separated by commas");
+            boolean plain = split(value).noneMatch(entry -> entry.matches("\\w+=(\".*\"|'.*'|.* #.*)"));
+            IngressSettings.require(plain, setting, value, "a list without the quotes and comments of an env file");
         } else if (setting.equals(IngressSettings.DNS_RESOLVERS)) {
             parseResolvers(value);
         } else if (setting.equals(IngressSettings.DNS_WAIT)) {
