@@ -50,6 +50,7 @@ class ArchitectureIT {
                     "org.skep.volumes",
                     Set.of(
                             "protocol",
+                            "compose",
                             "api",
                             "store",
                             "control",

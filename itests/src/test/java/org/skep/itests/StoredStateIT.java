@@ -79,8 +79,8 @@ class StoredStateIT {
                 assertPluginResources(node);
                 assertVolumeAndBackupSettings(node, "/mnt/skep-stored/backups");
                 assertThat(outputOf(node, "swarm backup --status"))
-                        .containsPattern("state, images and plug-ins +Changes since 2026-12-29")
-                        .containsPattern("volume data +Changes since 2026-12-29");
+                        .containsPattern("state, images and plug-ins +Unknown +saved 2026-12-29.* does not exist")
+                        .containsPattern("volume data +Unknown +saved 2026-12-29");
                 assertGitDeploy(node);
                 promoteCanary(node);
                 rollBackFailedRelease(node);

@@ -26,6 +26,8 @@ class SwarmBackupsIT {
     @RegisterExtension
     static final VirtualHosts hosts = VirtualHosts.of(3).withEngines();
 
+    private static final String PASSWORD = "first line\r\nsecond line\r\n";
+
     private static final String STACK = """
             services:
               db:
@@ -58,6 +60,7 @@ class SwarmBackupsIT {
             restoreRemovedStack();
             rehearse(earlier);
             resumeAndKeepNewerData(alerts);
+            keepRestoredBackupAndReportMissingSnapshot();
         }
     }
 
@@ -66,16 +69,25 @@ class SwarmBackupsIT {
         SwarmFixture swarm = SwarmFixture.of(List.of(production), List.of());
         hosts.all().forEach(host -> host.skepd().awaitReady());
         swarm.skep("notifier create team --type webhook --url " + WebhookReceiver.URL);
-        swarm.createSecret("password", "hunter2");
+        swarm.createSecret("password", PASSWORD);
         swarm.skep("backup-target create offsite --password-secret password --repository "
                 + Files.createDirectory(repository));
         swarm.skep("node update --label-add db=1 host1");
         Path archive = production.home().resolve("busybox.tar");
+        production
+                .engine()
+                .docker("create", "--name", "base", "busybox", "true")
+                .expectSuccess();
+        production
+                .engine()
+                .docker("commit", "--change", "VOLUME /declared", "base", "busybox")
+                .expectSuccess();
         production.engine().docker("save", "-o", archive.toString(), "busybox").expectSuccess();
         swarm.skep("image load " + archive);
         swarm.skep("stack deploy app -c " + Files.writeString(production.home().resolve("app.yaml"), STACK));
         assertThat(swarm.skep("swarm backup --status"))
                 .containsPattern("volume app_data +Everything")
+                .containsPattern("anonymous volume /declared +Not covered +used by service app_db")
                 .containsPattern("bind mount /etc/hostname +Not covered");
     }
 
@@ -102,7 +114,7 @@ class SwarmBackupsIT {
     private void reportDamage() throws IOException {
         Files.writeString(password, "wrong");
         assertThat(run(copy, restore).expect(1).err()).contains("the password does not open the repository");
-        Files.writeString(password, "hunter2");
+        Files.writeString(password, PASSWORD);
 
         invertFirstBytes();
         assertThat(run(copy, restore).expect(1).err())
@@ -180,6 +192,31 @@ class SwarmBackupsIT {
         alerts.await("volume update app_data --use-node host1");
         awaitOutput(replacement, "volume update app_data --use-node host1", "app_data");
         assertThat(read(replacement)).containsExactly("rows", "newer");
+    }
+
+    private void keepRestoredBackupAndReportMissingSnapshot() {
+        String restored = last(ok(replacement, "swarm backup --list -q"));
+        ok(replacement, "swarm backup --target offsite --keep-last 1");
+        List<String> backups = ok(replacement, "swarm backup --list -q").lines().toList();
+        assertThat(backups).hasSize(2).startsWith(restored);
+
+        String snapshot = last(ok(replacement, "volume snapshots -q app_data"));
+        assertThat(run(replacement, "volume forget -f app_data " + snapshot)
+                        .expect(0)
+                        .err())
+                .contains("A backup of the swarm needs snapshot " + snapshot);
+        assertThat(ok(replacement, "swarm backup --status"))
+                .containsPattern("volume app_data +Everything +snapshot " + snapshot + " is missing")
+                .contains("names them: " + restored);
+
+        ok(replacement, "backup-target forget -f offsite " + backups.get(1));
+        assertThat(ok(replacement, "swarm backup --status"))
+                .containsPattern("the backup of .* is missing")
+                .containsPattern("volume app_data +Changes since");
+    }
+
+    private static String last(String lines) {
+        return lines.lines().reduce((earlier, later) -> later).orElseThrow();
     }
 
     private static List<Path> files(Path directory) throws IOException {

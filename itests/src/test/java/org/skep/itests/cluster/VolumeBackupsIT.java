@@ -1,6 +1,7 @@
 package org.skep.itests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Requirement.RCLONE;
 import static org.skep.api.testing.Requirement.RESTIC;
 import static org.skep.api.testing.Requirement.SEAWEEDFS;
 import static org.skep.api.testing.Requirement.SSHD;
@@ -22,8 +23,8 @@ import org.skep.itests.hosts.BackgroundProcess;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
-/** Backs up an engine volume to S3, SFTP and a directory, loses the volume's host, and restores the volume. */
-@Requires({RESTIC, SEAWEEDFS, SSHD})
+/** Backs up an engine volume to S3, SFTP, REST and a directory, loses the volume's host, and restores the volume. */
+@Requires({RCLONE, RESTIC, SEAWEEDFS, SSHD})
 class VolumeBackupsIT {
 
     @RegisterExtension
@@ -42,6 +43,7 @@ class VolumeBackupsIT {
             createTarget("s3", s3.location() + " --env-secret s3 -o s3.region=local");
             backUpOverSftp();
             backUpToDirectory();
+            backUpToAppendOnlyServer();
 
             Set<String> tasks = swarm.awaitRunning("db", 1);
             String snapshot = swarm.skep(
@@ -137,6 +139,26 @@ class VolumeBackupsIT {
                         .strip())
                 .as("restic alone reads the backup")
                 .isEqualTo("first");
+    }
+
+    private void backUpToAppendOnlyServer() throws IOException {
+        Path repository = Files.createDirectory(home.resolve("rest"));
+        String address = manager.address() + ":8000";
+        swarm.createSecret("rest", "export RESTIC_REST_USERNAME=skep # backups\nRESTIC_REST_PASSWORD='p@ss $/'\n");
+        createTarget("rest", "rest:http://" + address + "/ --env-secret rest");
+        swarm.skep("secret rm rest");
+        BackgroundProcess server = startServer(
+                "rclone",
+                "exec rclone serve restic --append-only --user skep --pass 'p@ss $/' --addr " + address + " "
+                        + repository);
+        try (server) {
+            SwarmFixture.eventually(
+                    "the REST server is ready",
+                    () -> manager.skep("volume snapshots data --target rest").status() == 0);
+            swarm.skep("volume backup data --target rest");
+            swarm.skep("volume backup data --target rest");
+        }
+        assertThat(repository.resolve("_data/snapshots").toFile().list()).hasSize(2);
     }
 
     private BackgroundProcess startServer(String name, String script) {

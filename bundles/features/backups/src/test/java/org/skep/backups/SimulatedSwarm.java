@@ -209,7 +209,7 @@ public final class SimulatedSwarm implements AutoCloseable {
         return new PluginSwarm(bundle, context, new LocalLeaderAccess(manager, committer::commit, () -> {}));
     }
 
-    private void start(Controller controller) {
+    public void start(Controller controller) {
         start(BUNDLE, controller);
     }
 

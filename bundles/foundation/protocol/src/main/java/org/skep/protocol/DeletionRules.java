@@ -1,5 +1,6 @@
 package org.skep.protocol;
 
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeData;
@@ -79,6 +81,22 @@ public final class DeletionRules {
                         .setMonthly(Math.max(one.getMonthly(), other.getMonthly()))
                         .setYearly(Math.max(one.getYearly(), other.getYearly())))
                 .build();
+    }
+
+    /** Returns whether the later rules may delete a snapshot sooner. Another schedule changes the meaning of a count. */
+    public static boolean shortens(VolumeBackupPolicy earlier, VolumeBackupPolicy later) {
+        return !keepsAll(later)
+                && (keepsAll(earlier)
+                        || !keepingRetention(earlier, later).equals(later)
+                        || !later.getSchedule().isEmpty()
+                                && !later.getSchedule().equals(earlier.getSchedule()));
+    }
+
+    public static boolean isHeld(VolumeSnapshot snapshot, List<SnapshotHold> holds) {
+        Instant time = Times.instant(snapshot.getTime());
+        return holds.stream()
+                .anyMatch(hold -> !time.isBefore(Times.instant(hold.getStart()))
+                        && (!hold.hasEnd() || time.isBefore(Times.instant(hold.getEnd()))));
     }
 
     public static boolean keepsAll(VolumeBackupPolicy policy) {

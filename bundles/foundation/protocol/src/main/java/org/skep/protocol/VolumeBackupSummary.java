@@ -1,5 +1,6 @@
 package org.skep.protocol;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -8,6 +9,9 @@ import org.skep.protocol.volume.VolumeBackupStatus;
 
 /** Describes the backups of a volume for lists. */
 public record VolumeBackupSummary(Volume volume) {
+
+    /** The step in which restic reads the volume. */
+    public static final String SAVING_STEP = "saving the data";
 
     /** Returns the time at which the last successful backup finished. */
     public Optional<Instant> lastSuccess() {
@@ -30,6 +34,14 @@ public record VolumeBackupSummary(Volume volume) {
         return volume.getBackup().getRunsList().stream()
                 .filter(run ->
                         run.hasBackup() && run.getBackup().getSwarmBackupId().isEmpty());
+    }
+
+    /** Returns how long a run may delay other volumes. Transfers would compete for the network and the disks. */
+    public static Duration stallTime(VolumeBackupRun run) {
+        if (run.hasRestore() || run.getStep().equals(SAVING_STEP)) {
+            return Duration.ofHours(1);
+        }
+        return Duration.ofMinutes(run.hasVerify() ? 10 : 1);
     }
 
     /** Names the operation of a run. */

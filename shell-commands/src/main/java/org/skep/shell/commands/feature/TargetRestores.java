@@ -2,7 +2,6 @@ package org.skep.shell.commands.feature;
 
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
-import org.skep.api.swarm.SecretValue;
 import org.skep.store.backup.Backup;
 
 /** Runs {@code swarm restore} for backup targets. */
@@ -13,7 +12,8 @@ public interface TargetRestores {
         void create(Backup state) throws InterruptedException;
     }
 
-    record Request(TargetRestoreOptions options, SecretValue password, boolean dryRun, boolean force) {}
+    /** @param passwordFile empty to prompt, or to read standard input */
+    record Request(TargetRestoreOptions options, String passwordFile, boolean dryRun, boolean force) {}
 
     Outcome run(Request request, SwarmCreator creator, Session session) throws InterruptedException;
 }

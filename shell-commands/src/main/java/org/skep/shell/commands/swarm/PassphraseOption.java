@@ -2,7 +2,6 @@ package org.skep.shell.commands.swarm;
 
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
-import org.skep.api.swarm.SecretValue;
 import org.skep.shell.commands.TextFile;
 import org.skep.store.backup.Passphrase;
 import picocli.CommandLine.Option;
@@ -32,15 +31,8 @@ public final class PassphraseOption {
         return !file.isEmpty();
     }
 
-    /** Returns the password of a backup target, which is the whole file, as it is the whole secret of the target. */
-    SecretValue getPassword(Session session) throws InterruptedException {
-        String text = file.isEmpty()
-                ? session.secret("Password of the backup target: ")
-                : String.join("\n", TextFile.lines(session, file, MAX_FILE_SIZE));
-        if (text.isBlank()) {
-            throw SkepException.user("NO_INPUT", "the password is empty", "use the password of the backup target");
-        }
-        return new SecretValue(text.strip());
+    String file() {
+        return file;
     }
 
     /** Prompts twice on a terminal, because a typo would make the backup unreadable. */

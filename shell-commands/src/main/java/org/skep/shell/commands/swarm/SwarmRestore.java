@@ -93,7 +93,7 @@ public final class SwarmRestore implements ShellCommand {
     }
 
     private Outcome restoreFromTarget(Session session) throws InterruptedException {
-        var request = new TargetRestores.Request(target, passphrase.getPassword(session), dryRun, force);
+        var request = new TargetRestores.Request(target, passphrase.file(), dryRun, force);
         TargetRestores.SwarmCreator creator = state -> {
             createSwarm(state, "State restored").forEach(session.out()::println);
             session.out().flush();

@@ -8,6 +8,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
 import org.skep.backups.state.Job;
 import org.skep.control.access.Needs;
@@ -43,16 +44,18 @@ public final class BackupTargetVerify implements ShellCommand {
 
     private final Swarm swarm;
     private final ManagerStore store;
+    private final NodeQueries queries;
 
     @Activate
-    public BackupTargetVerify(@Reference Swarm swarm, @Reference ManagerStore store) {
+    public BackupTargetVerify(@Reference Swarm swarm, @Reference ManagerStore store, @Reference NodeQueries queries) {
+        this.queries = queries;
         this.swarm = swarm;
         this.store = store;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return new JobRequest(swarm, store, new Job(Job.Kind.VERIFY, target), options)
+        return new JobRequest(swarm, store, queries, new Job(Job.Kind.VERIFY, target), options)
                 .run(new RetentionOptions(), session);
     }
 }

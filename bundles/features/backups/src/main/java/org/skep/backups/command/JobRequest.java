@@ -8,6 +8,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
+import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.RestoreOptOut;
 import org.skep.api.swarm.Swarm;
@@ -28,7 +29,7 @@ import org.skep.shell.commands.feature.ScheduleOptions;
 import org.skep.shell.commands.progress.WaitLoop;
 
 /** Changes the schedule of a job, or queues a run and waits for its result. */
-record JobRequest(Swarm swarm, ManagerStore store, Job job, ScheduleOptions options) {
+record JobRequest(Swarm swarm, ManagerStore store, NodeQueries queries, Job job, ScheduleOptions options) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final String DEFAULT_VERIFY_SCHEDULE = "0 5 * * 0";
@@ -76,7 +77,7 @@ record JobRequest(Swarm swarm, ManagerStore store, Job job, ScheduleOptions opti
     }
 
     private String queue(SwarmTransaction tx, RetentionOptions retention) {
-        if (tx.get(Job.RUN, job.key()).isPresent()) {
+        if (!tx.get(Job.RUN, job.key()).stream().allMatch(Job.Run::isReplaceable)) {
             throw SkepException.state(
                     ErrorCodes.IN_USE,
                     "a " + job + " is in progress",
@@ -111,11 +112,7 @@ record JobRequest(Swarm swarm, ManagerStore store, Job job, ScheduleOptions opti
 
     /** With a schedule, the flags change the stored rules. Otherwise the flags can only keep more backups. */
     private Retention retention(Optional<Job.Settings> settings, RetentionOptions flags) {
-        VolumeBackupPolicy stored = settings.map(present -> VolumeBackupPolicy.newBuilder()
-                        .setSchedule(present.schedule())
-                        .setKeep(present.keep().rules())
-                        .build())
-                .orElse(VolumeBackupPolicy.getDefaultInstance());
+        VolumeBackupPolicy stored = settings.map(Job.Settings::policy).orElse(VolumeBackupPolicy.getDefaultInstance());
         VolumeBackupPolicy.Builder requested = stored.toBuilder();
         flags.applyTo(requested);
         BackupPolicyValidator.checkRetention(requested.getKeep());
@@ -141,12 +138,13 @@ record JobRequest(Swarm swarm, ManagerStore store, Job job, ScheduleOptions opti
                 .filter(last -> last.runId().equals(id))
                 .orElseThrow(() -> SkepException.state(
                         ErrorCodes.OUTCOME_UNKNOWN,
-                        "the result of the " + job + " was replaced",
+                        "the next " + job + " has replaced this run",
                         "run \"swarm backup --status\""));
         result.warnings().forEach(warning -> progress.show("WARNING! ", warning));
         if (job.kind() == Job.Kind.BACKUP) {
-            new DataInventory(store.localView())
-                    .uncovered()
+            Stream.concat(
+                            new DataInventory(store.localView()).uncovered().stream(),
+                            new DataInventory(store.localView()).imageVolumes(queries).stream())
                     .forEach(data -> progress.show("Not covered: ", data.name() + " (" + data.reason() + ")"));
         }
         if (result.failed()) {

@@ -10,8 +10,10 @@ import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
+import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
+import org.skep.backups.coverage.BackupInspector;
 import org.skep.backups.coverage.LossReport;
 import org.skep.backups.node.NodeDisk;
 import org.skep.backups.state.Job;
@@ -36,12 +38,21 @@ public final class SwarmBackupToTarget implements TargetBackups {
     private final Swarm swarm;
     private final ManagerStore store;
     private final NodeDisk disk;
+    private final NodeQueries queries;
+    private final BackupInspector inspector;
 
     @Activate
-    public SwarmBackupToTarget(@Reference Swarm swarm, @Reference ManagerStore store, @Reference NodeDisk disk) {
+    public SwarmBackupToTarget(
+            @Reference Swarm swarm,
+            @Reference ManagerStore store,
+            @Reference NodeDisk disk,
+            @Reference NodeQueries queries,
+            @Reference BackupInspector inspector) {
         this.swarm = swarm;
         this.store = store;
         this.disk = disk;
+        this.queries = queries;
+        this.inspector = inspector;
     }
 
     @Override
@@ -56,7 +67,9 @@ public final class SwarmBackupToTarget implements TargetBackups {
         }
         SwarmView view = swarm.view();
         if (options.status()) {
-            return status(new LossReport(store.localView(), view), options.listOptions());
+            return status(
+                    new LossReport(store.localView(), view, inspector.inspect(store.localView(), view)),
+                    options.listOptions());
         }
         String target = targetName(options.target(), view);
         return options.list()
@@ -64,7 +77,7 @@ public final class SwarmBackupToTarget implements TargetBackups {
                         disk.target(new BackupTargets(store.localView()).get(target))
                                 .backups(),
                         options.listOptions())
-                : new JobRequest(swarm, store, new Job(Job.Kind.BACKUP, target), options.schedule())
+                : new JobRequest(swarm, store, queries, new Job(Job.Kind.BACKUP, target), options.schedule())
                         .run(options.retention(), session);
     }
 

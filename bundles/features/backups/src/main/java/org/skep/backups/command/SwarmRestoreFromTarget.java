@@ -2,8 +2,8 @@ package org.skep.backups.command;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.osgi.service.component.annotations.Activate;
@@ -23,6 +23,7 @@ import org.skep.backups.repository.BackupContent;
 import org.skep.backups.repository.Scratch;
 import org.skep.backups.repository.Target;
 import org.skep.backups.restore.PendingVolume;
+import org.skep.backups.restore.RestoredRetention;
 import org.skep.backups.restore.RestoredState;
 import org.skep.backups.restore.UnfinishedUpdates;
 import org.skep.backups.state.Restore;
@@ -32,7 +33,6 @@ import org.skep.protocol.DeletionRules;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.shell.commands.Confirmation;
-import org.skep.shell.commands.TextFile;
 import org.skep.shell.commands.feature.TargetRestoreOptions;
 import org.skep.shell.commands.feature.TargetRestores;
 import org.skep.shell.commands.listing.DecimalSize;
@@ -43,7 +43,7 @@ import org.skep.volumes.restic.TargetSyntax;
 @Component
 public final class SwarmRestoreFromTarget implements TargetRestores {
 
-    private static final int MAX_ENV_FILE_BYTES = 64 << 10;
+    private static final int MAX_FILE_BYTES = 64 << 10;
 
     private final org.skep.control.Swarm localNode;
     private final Swarm swarm;
@@ -98,21 +98,31 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
         return localNode.membership().state() != org.skep.control.Swarm.State.INACTIVE;
     }
 
-    private static StoredBackupTarget access(Request request, Session session) {
+    private StoredBackupTarget access(Request request, Session session) throws InterruptedException {
         TargetRestoreOptions options = request.options();
         BackupTarget target = BackupTarget.newBuilder()
                 .setRepository(options.repository())
                 .putAllOptions(TargetSyntax.options(options.resticOptions()))
                 .build();
         TargetSyntax.validate(target);
-        List<String> variables = options.envFile().isEmpty()
-                ? List.of()
-                : TextFile.lines(session, options.envFile(), MAX_ENV_FILE_BYTES);
-        return StoredBackupTarget.newBuilder()
-                .setTarget(target)
-                .setPassword(request.password().reveal())
-                .putAllVariables(TargetSyntax.variables(variables, options.envFile()))
-                .build();
+        byte[] password = request.passwordFile().isEmpty()
+                ? session.secret("Password of the backup target: ").getBytes(StandardCharsets.UTF_8)
+                : session.read(request.passwordFile(), MAX_FILE_BYTES);
+        StoredBackupTarget.Builder access = StoredBackupTarget.newBuilder().setTarget(target);
+        if (!options.envFile().isEmpty()) {
+            access.putAllVariables(
+                    TargetSyntax.variables(session.read(options.envFile(), MAX_FILE_BYTES), options.envFile()));
+        }
+        Target opened = disk.target(access.build()).withPassword(password);
+        // After a correct first line, the rest of the input is the answer to the confirmation.
+        if (request.passwordFile().isEmpty() && !session.typed() && !opened.acceptsPassword()) {
+            session.err().println("The first line is not the password. Reading the rest of standard input.");
+            session.err().flush();
+            String rest = new String(session.read("-", MAX_FILE_BYTES), StandardCharsets.UTF_8);
+            opened =
+                    opened.withPassword((opened.stored().getPassword() + "\n" + rest).getBytes(StandardCharsets.UTF_8));
+        }
+        return opened.stored();
     }
 
     private void start(Request request, StoredBackupTarget access, SwarmCreator creator, Session session)
@@ -125,13 +135,16 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
             TargetRestoreOptions options = request.options();
             Target target = disk.target(access);
             target.clearCache();
-            UnfinishedUpdates updates = new UnfinishedUpdates(target.open(target.backups(), options.backup()));
+            RestoredRetention retention = RestoredRetention.open(target, options.backup());
+            UnfinishedUpdates updates = new UnfinishedUpdates(retention.backup());
             BackupContent backup = updates.rollBack();
             Backup state = new RestoredState(backup)
                     .forNewHosts(access, config.hostname(), options.nodes(), options.rehearse(), Instant.now());
             FirstHost host = new FirstHost(config, disk, target, new ProgressLines(session));
             RestorePlan plan = host.plan(backup, state.objects(), options.nodes());
             print(plan, state, updates, session);
+            retention.lines().forEach(session.out()::println);
+            session.out().flush();
             if (request.dryRun()) {
                 return;
             }

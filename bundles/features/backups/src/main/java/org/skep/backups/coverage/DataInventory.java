@@ -2,6 +2,7 @@ package org.skep.backups.coverage;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,11 +13,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.runtime.SwarmImageName;
+import org.skep.api.swarm.NodeQueries;
+import org.skep.backups.node.AnonymousMounts;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
+import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeBackupPolicy;
@@ -89,15 +93,58 @@ public record DataInventory(View view) {
                 .collect(Collectors.toSet());
         Map<String, Set<String>> servicesByData = new TreeMap<>();
         for (Service service : view.services().all()) {
-            uncoveredData(service.getSpec().getTask().getContainer(), localImages)
+            // During an update, tasks have the mounts of earlier specifications.
+            Stream.concat(
+                            Stream.of(service.getSpec().getTask()),
+                            view.tasks().ofService(service.getId()).stream()
+                                    .filter(VolumeUse::isLive)
+                                    .map(Task::getSpec))
+                    .flatMap(spec -> uncoveredData(spec.getContainer(), localImages).stream())
                     .forEach(data -> servicesByData
                             .computeIfAbsent(data, key -> new TreeSet<>())
                             .add(Names.of(service)));
         }
-        servicesByData.forEach((data, services) -> uncovered.add(new Uncovered(
-                data,
-                (services.size() == 1 ? "used by service " : "used by services ") + String.join(", ", services))));
+        uncovered.addAll(usedBy(servicesByData));
         return uncovered;
+    }
+
+    /** Returns the anonymous volumes that only the containers show, and the nodes that did not report them. */
+    public List<Uncovered> imageVolumes(NodeQueries queries) throws InterruptedException {
+        Map<String, AnonymousMounts.Request> requests = new HashMap<>();
+        view.tasks().all().stream()
+                .filter(task -> VolumeUse.isLive(task) && VolumeUse.isActive(task))
+                .forEach(task -> requests.put(task.getNodeId(), new AnonymousMounts.Request()));
+        NodeQueries.Responses<AnonymousMounts.Report> responses = queries.send(AnonymousMounts.QUERY, requests);
+        Map<String, List<String>> paths = new HashMap<>();
+        responses.values().values().forEach(report -> paths.putAll(report.pathsByTaskId()));
+        Map<String, Set<String>> servicesByData = new TreeMap<>();
+        for (Task task : view.tasks().all()) {
+            for (String path : paths.getOrDefault(task.getId(), List.of())) {
+                if (task.getSpec().getContainer().getMountsList().stream()
+                        .noneMatch(mount ->
+                                mount.getTarget().replaceFirst("/+$", "").equals(path))) {
+                    servicesByData
+                            .computeIfAbsent(
+                                    "anonymous volume " + path.replaceAll("\\p{Cntrl}", "?"), key -> new TreeSet<>())
+                            .add(task.getServiceAnnotations().getName());
+                }
+            }
+        }
+        return Stream.concat(
+                        usedBy(servicesByData).stream(),
+                        responses.errors().values().stream()
+                                .sorted()
+                                .map(error -> new Uncovered("anonymous volumes, if any", error)))
+                .toList();
+    }
+
+    private static List<Uncovered> usedBy(Map<String, Set<String>> servicesByData) {
+        return servicesByData.entrySet().stream()
+                .map(data -> new Uncovered(
+                        data.getKey(),
+                        (data.getValue().size() == 1 ? "used by service " : "used by services ")
+                                + String.join(", ", data.getValue())))
+                .toList();
     }
 
     private List<String> uncoveredData(ContainerSpec container, Set<String> localImages) {

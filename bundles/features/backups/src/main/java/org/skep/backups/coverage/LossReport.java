@@ -15,6 +15,7 @@ import org.skep.api.swarm.SwarmView;
 import org.skep.backups.state.Job;
 import org.skep.backups.state.SavedState;
 import org.skep.backups.state.SavedVolume;
+import org.skep.control.server.volume.BackupTargets;
 import org.skep.protocol.Names;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
@@ -23,52 +24,81 @@ import org.skep.shell.commands.listing.DecimalSize;
 import org.skep.store.View;
 
 /** What would be lost if all hosts failed now, and the newest backup was restored. */
-public record LossReport(View state, SwarmView plugin) {
+public record LossReport(View state, SwarmView plugin, Findings findings) {
+
+    private static final String STATE = "state, images and plug-ins";
+
+    /** Uses the findings of the leader's last inspection. */
+    public LossReport(View state, SwarmView plugin) {
+        this(state, plugin, Findings.stored(plugin));
+    }
 
     public record Line(String data, Cell.State health, String loss, String details) {}
 
     public List<Line> lines() {
-        Optional<SavedState> newest = SavedState.newest(plugin);
+        Optional<SavedState> recorded = SavedState.newest(plugin);
+        Optional<Findings.Problem> problem = recorded.map(Findings::key).flatMap(findings::problem);
+        Optional<Findings.Contents> backup = problem.filter(Findings.Problem::missing)
+                        .isPresent()
+                ? findings.fallback()
+                : recorded.map(saved -> new Findings.Contents(saved, SavedVolume.inTarget(plugin, saved.target())));
         DataInventory inventory = new DataInventory(state);
         List<Line> lines = new ArrayList<>();
-        String name = "state, images and plug-ins";
-        lines.add(newest.map(saved -> saved(
-                        name,
-                        saved.time(),
-                        describe(saved) + (hasFailed(saved.target()) ? "; the last backup or restore test FAILED" : ""),
-                        hasFailed(saved.target())))
-                .orElse(new Line(
-                        name, Cell.State.BAD, "Everything", "run \"swarm backup --target NAME --schedule @daily\"")));
-        for (Volume volume : inventory.included()) {
-            Optional<String> warning = inventory.databaseWarning(volume);
-            lines.add(newest.flatMap(
-                            saved -> plugin.get(SavedVolume.TYPE, SavedVolume.key(saved.target(), volume.getId())))
-                    .map(saved -> saved(
-                            "volume " + saved.name(),
-                            saved.time(),
-                            warning.orElse(DecimalSize.print(saved.sizeBytes())),
-                            warning.isPresent()
-                                    || saved.time()
-                                            .isBefore(newest.orElseThrow().time())))
-                    .orElseGet(() -> notInBackup(volume)));
-        }
-        inventory
-                .uncovered()
+        lines.add(stateLine(backup.map(Findings.Contents::state), problem));
+        inventory.included().forEach(volume -> lines.add(volumeLine(volume, backup)));
+        Stream.concat(inventory.uncovered().stream(), findings.imageVolumes().stream())
                 .forEach(data -> lines.add(new Line(data.name(), Cell.State.IDLE, "Not covered", data.reason())));
         return lines;
     }
 
-    private static Line notInBackup(Volume volume) {
+    private Line stateLine(Optional<SavedState> backup, Optional<Findings.Problem> problem) {
+        if (problem.isPresent()) {
+            return backup.filter(earlier -> problem.get().missing())
+                    .map(earlier -> saved(STATE, earlier.time(), problem.get().message(), true))
+                    .orElse(lost(STATE, problem.get()));
+        }
+        return backup.map(saved -> saved(
+                        STATE,
+                        saved.time(),
+                        describe(saved) + (hasFailed(saved.target()) ? "; the last backup or restore test FAILED" : ""),
+                        hasFailed(saved.target())))
+                .orElse(new Line(
+                        STATE, Cell.State.BAD, "Everything", "run \"swarm backup --target NAME --schedule @daily\""));
+    }
+
+    private Line volumeLine(Volume volume, Optional<Findings.Contents> backup) {
         String name = "volume " + Names.of(volume);
+        Optional<SavedVolume> snapshot = backup.stream()
+                .flatMap(contents -> contents.volumes().stream())
+                .filter(saved -> saved.volumeId().equals(volume.getId()))
+                .findFirst();
+        Optional<Findings.Problem> problem = snapshot.map(SavedVolume::snapshot).flatMap(findings::problem);
+        if (snapshot.isPresent() && problem.isEmpty()) {
+            Optional<String> warning = new DataInventory(state).databaseWarning(volume);
+            Instant time = snapshot.get().time();
+            return saved(
+                    name,
+                    time,
+                    warning.orElse(DecimalSize.print(snapshot.get().sizeBytes())),
+                    warning.isPresent()
+                            || time.isBefore(backup.orElseThrow().state().time()));
+        }
         VolumeBackupRun own = volume.getBackup().getLastBackup();
-        return own.hasFinishedAt()
-                ? saved(
-                        name,
-                        Times.instant(own.getQueuedAt()),
-                        "requires \"volume restore\" from target "
-                                + own.getBackup().getTarget(),
-                        true)
-                : new Line(name, Cell.State.BAD, "Everything", "not in a backup yet");
+        Optional<Findings.Problem> ownProblem = findings.problem(own.getSnapshotId());
+        if (own.hasFinishedAt() && ownProblem.isEmpty() && problem.stream().allMatch(Findings.Problem::missing)) {
+            return saved(
+                    name,
+                    Times.instant(own.getQueuedAt()),
+                    "requires \"volume restore\" from target " + own.getBackup().getTarget(),
+                    true);
+        }
+        return problem.or(() -> ownProblem)
+                .map(found -> lost(name, found))
+                .orElse(new Line(name, Cell.State.BAD, "Everything", "not in a backup yet"));
+    }
+
+    private static Line lost(String name, Findings.Problem problem) {
+        return new Line(name, Cell.State.BAD, problem.missing() ? "Everything" : "Unknown", problem.message());
     }
 
     /** A failed restore test means that more than the changes may be lost. */
@@ -95,9 +125,13 @@ public record LossReport(View state, SwarmView plugin) {
         plugin.resources(Job.RUN).forEach(run -> jobs.add(run.value().job()));
         plugin.resources(Job.RESULT).forEach(result -> jobs.add(result.value().job()));
         SavedState.newest(plugin).ifPresent(saved -> jobs.add(new Job(Job.Kind.VERIFY, saved.target())));
-        return jobs.stream()
-                .map(job -> "The " + lastRun(job) + ". " + nextRun(job) + ".")
-                .toList();
+        List<String> sentences = new ArrayList<>();
+        jobs.forEach(job -> sentences.add("The " + lastRun(job) + ". " + nextRun(job) + "."));
+        if (!findings.heldBackups().isEmpty()) {
+            sentences.add("These backups from before a restore stay until \"backup-target forget\" names them: "
+                    + String.join(", ", findings.heldBackups()) + ".");
+        }
+        return sentences;
     }
 
     private String lastRun(Job job) {
@@ -110,10 +144,14 @@ public record LossReport(View state, SwarmView plugin) {
         if (plugin.restoreMode() != RestoreMode.NONE) {
             return "Schedules do not run during a restore or a rehearsal";
         }
+        if (state.secrets().named(BackupTargets.secretName(job.target())).isEmpty()) {
+            return "The target was removed, so no run can succeed";
+        }
         return plugin.get(Job.RUN, job.key())
-                .map(run -> "A run is in progress")
+                .map(run -> "A run is in progress" + (run.step().isEmpty() ? "" : ": " + run.step()))
                 .or(() -> plugin.get(Job.SETTINGS, job.key())
-                        .map(settings -> "Next run (" + settings.schedule() + "): " + time(settings.nextDue())))
+                        .map(settings -> "Next run (" + settings.schedule() + "): " + time(settings.nextDue())
+                                + (job.kind() == Job.Kind.BACKUP ? ". Retention: " + settings.keep() : "")))
                 .orElse("No schedule is set");
     }
 

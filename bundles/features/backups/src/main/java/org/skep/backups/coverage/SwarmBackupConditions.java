@@ -36,6 +36,10 @@ public final class SwarmBackupConditions implements ConditionSource {
     /** After an outage, the leader needs a moment to start the runs that became due. */
     private static final Duration OVERDUE_DELAY = Duration.ofMinutes(1);
 
+    /** A retention can delete a snapshot during an inspection, which the next inspection corrects. */
+    private static final Duration MISSING_DELAY = Duration.ofMinutes(2);
+
+    private static final Duration STALL_DELAY = Duration.ofHours(1);
     private static final Duration RESTORE_DELAY = Duration.ofHours(1);
 
     private final Swarm swarm;
@@ -73,6 +77,19 @@ public final class SwarmBackupConditions implements ConditionSource {
                         OVERDUE_DELAY));
             }
         });
+        view.resources(Job.RUN).stream()
+                .map(Resource::value)
+                .filter(Job.Run::isReplaceable)
+                .forEach(run -> conditions.add(
+                        of(run.job(), "stalled", run.job() + " is incomplete. " + run.step(), STALL_DELAY)));
+        Findings.stored(view).problems().values().stream()
+                .filter(Findings.Problem::missing)
+                .findFirst()
+                .ifPresent(problem -> conditions.add(warning(
+                        "backup-missing",
+                        "swarm",
+                        "A backup cannot be restored: " + problem.message(),
+                        MISSING_DELAY)));
         for (Volume volume : state.get().volumes().all()) {
             String name = Names.of(volume);
             if (volume.hasPendingRestore()) {

@@ -24,12 +24,15 @@ import org.skep.backups.state.DatabaseWarning;
 import org.skep.backups.state.Retention;
 import org.skep.backups.state.SavedState;
 import org.skep.backups.state.SavedVolume;
+import org.skep.control.server.volume.RetentionGuard;
 import org.skep.images.ImageBackups;
+import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.store.ObjectChange;
+import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.store.backup.Backup;
@@ -38,6 +41,7 @@ import org.skep.store.backup.Inventory;
 /**
  * Saves one backup of the swarm. The state is read first, so that it cannot record a migration that the saved data
  * lacks. The state is written last, so that each backup in the repository has all the snapshots that it names.
+ * If a volume stalls, the state is written without the volume, and again when the volume is saved.
  */
 final class BackupWriter {
 
@@ -68,31 +72,52 @@ final class BackupWriter {
                             state.cluster().getPluginsList().stream()
                                     .map(plugin -> plugin.getFile().getDigest())
                                     .toList());
-            target.state().prepare();
+            target.prepare();
             for (Volume volume : inventory.included()) {
                 context.showStep("Saving volume " + Names.of(volume));
                 previousSnapshot(volume).ifPresent(previous -> saved.put(volume.getId(), previous));
                 context.attempt("volume " + Names.of(volume), () -> save(volume));
                 warnOnce(volume, inventory.databaseWarning(volume));
             }
-            context.showStep("Saving the state, images and plug-ins");
             SavedState description = new SavedState(context.targetName(), target.location(), state.madeAt(), fileBytes);
-            id = target.save(
-                    scratch,
-                    describing(state, description, images),
-                    Stream.concat(
-                                    Stream.of(context.run().id()),
-                                    saved.values().stream().map(SavedVolume::backupId))
-                            .distinct()
-                            .toList());
-            context.swarm().update(tx -> record(tx, description));
+            id = saveState(scratch, describing(state, description, images), description);
+            int savedVolumes = snapshots.size();
+            volumeRuns.awaitStalled();
+            if (snapshots.size() > savedVolumes) {
+                String provisional = id;
+                id = saveState(scratch, describing(state, description, images), description);
+                deleteProvisional(provisional);
+            }
         }
-        // An incomplete backup must not replace a complete backup.
-        if (!context.hasFailed() && !context.run().keep().equals(Retention.KEEP_ALL)) {
-            context.attempt(
-                    "old backups were not deleted", () -> expire(state.cluster().getId()));
+        // An earlier backup may have the only copy of a missing image.
+        if (images.missing().isEmpty() && !context.run().keep().equals(Retention.KEEP_ALL)) {
+            context.attempt("old backups were not deleted", () -> expire(state));
         }
         return "Saved backup " + id;
+    }
+
+    private String saveState(Scratch scratch, Backup state, SavedState description)
+            throws IOException, InterruptedException {
+        context.showStep("Saving the state, images and plug-ins");
+        String id = target.save(
+                scratch,
+                state,
+                Stream.concat(
+                                Stream.of(context.run().id()),
+                                saved.values().stream().map(SavedVolume::backupId))
+                        .distinct()
+                        .toList());
+        context.swarm().update(tx -> record(tx, description));
+        return id;
+    }
+
+    /** The state without the stalled volumes must not count as a backup in the retention. */
+    private void deleteProvisional(String id) throws InterruptedException {
+        try {
+            target.deleteBackups(List.of(id));
+        } catch (SkepException e) {
+            context.warn("backup " + id + ", which lacks the slow volumes, was not deleted: " + e.getMessage());
+        }
     }
 
     /** If a volume cannot be saved, the backup names the volume's previous snapshot. */
@@ -115,8 +140,12 @@ final class BackupWriter {
                     "put {{.Task.Slot}} or {{.Node.Hostname}} in the volume's name, or run \"volume backup " + name
                             + " --save --exclude\"");
         }
-        VolumeBackupRun run = volumeRuns.backUp(volume);
-        List<VolumeSnapshot> listed = target.volume(name).snapshots().orElse(List.of());
+        volumeRuns.backUp(volume, run -> addSnapshot(volume, run));
+    }
+
+    private void addSnapshot(Volume volume, VolumeBackupRun run) throws InterruptedException {
+        String name = Names.of(volume);
+        List<VolumeSnapshot> listed = target.snapshotsOf(name);
         String id = listed.stream()
                 .map(VolumeSnapshot::getId)
                 .filter(full -> full.startsWith(run.getSnapshotId()))
@@ -132,7 +161,7 @@ final class BackupWriter {
                         context.targetName(),
                         volume.getId(),
                         name,
-                        context.run().id(),
+                        run.getBackup().getSwarmBackupId(),
                         id,
                         run.getSeries(),
                         Times.instant(run.getQueuedAt()),
@@ -175,12 +204,11 @@ final class BackupWriter {
     }
 
     /** Applies the retention to the states, and then deletes the snapshots of volumes that no remaining state requires. */
-    private void expire(String swarmId) throws InterruptedException {
+    private void expire(Backup state) throws InterruptedException {
         context.showStep("Deleting old backups");
-        target.state().forgetSwarmBackups(context.run().keep().rules(), swarmId);
-        Set<String> required = target.backups().stream()
-                .flatMap(backup -> backup.getSwarmBackupIdsList().stream())
-                .collect(Collectors.toSet());
+        List<SnapshotHold> holds = RetentionGuard.restoreHolds(state.objects());
+        target.expireBackups(context.run().keep(), state.cluster().getId(), holds, lastBackupsOfFailedVolumes());
+        Set<String> required = target.requiredRuns();
         if (!required.contains(context.run().id())) {
             throw SkepException.state(
                     "BACKUP_FAILED",
@@ -188,11 +216,30 @@ final class BackupWriter {
                     "check that no backup has a time in the future");
         }
         for (SavedVolume volume : saved.values()) {
-            List<String> expired = expired(snapshots.get(volume.volumeId()), volume.series(), required);
+            List<VolumeSnapshot> candidates = snapshots.getOrDefault(volume.volumeId(), List.of()).stream()
+                    .filter(snapshot -> !DeletionRules.isHeld(snapshot, holds))
+                    .toList();
+            List<String> expired = expired(candidates, volume.series(), required);
             if (!expired.isEmpty()) {
-                volumeRuns.forget(volume.volumeId(), expired);
+                volumeRuns.forget(
+                        state.objects().volumes().get(volume.volumeId()).orElseThrow(), expired);
             }
         }
+        volumeRuns.awaitStalled();
+    }
+
+    /** Such a backup has the state that matches the volume's last snapshot. */
+    private Set<String> lastBackupsOfFailedVolumes() throws InterruptedException {
+        List<SavedVolume> failed = saved.values().stream()
+                .filter(volume -> !snapshots.containsKey(volume.volumeId()))
+                .toList();
+        List<VolumeSnapshot> backups = failed.isEmpty() ? List.of() : target.backups();
+        return failed.stream()
+                .flatMap(volume -> backups.stream()
+                        .filter(backup -> backup.getSwarmBackupIdsList().contains(volume.backupId()))
+                        .limit(1))
+                .map(VolumeSnapshot::getId)
+                .collect(Collectors.toSet());
     }
 
     /** Keeps the volume's own backups, and other series, which may be the only backups of data that was lost. */

@@ -1,6 +1,7 @@
 package org.skep.backups.job;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -18,6 +19,7 @@ import org.skep.api.swarm.Operations;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
+import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
 import org.skep.backups.node.NodeDisk;
 import org.skep.backups.repository.Scratch;
@@ -43,6 +45,7 @@ public final class JobController implements Controller {
     /** Limits the delay of a due job after the wall clock was changed. */
     private static final Duration MAX_TIMER_DELAY = Duration.ofMinutes(1);
 
+    private static final long POLL_MILLIS = 100;
     private static final Logger LOG = LoggerFactory.getLogger(JobController.class);
 
     interface Work {
@@ -64,9 +67,14 @@ public final class JobController implements Controller {
             View state = store.view();
             Job job = context.run().job();
             Target target = disk.target(new BackupTargets(state).get(job.target()));
-            VolumeRuns volumes = new VolumeRuns(store::localView, control, context);
+            VolumeRuns volumes = new VolumeRuns(store::localView, control, context, () -> Thread.sleep(POLL_MILLIS));
             return job.kind() == Job.Kind.VERIFY
-                    ? new RestoreTest(context, target, volumes).run(state)
+                    ? new RestoreTest(
+                                    context,
+                                    target.withPassword(
+                                            target.stored().getPassword().getBytes(StandardCharsets.UTF_8)),
+                                    volumes)
+                            .run(state)
                     : new BackupWriter(context, target, volumes)
                             .run(
                                     new Backup(context.swarm().now(), node.hostname(), node.version(), state),
@@ -106,7 +114,7 @@ public final class JobController implements Controller {
         swarm.localView().resources(Job.RUN).stream()
                 .map(Resource::value)
                 .sorted(Comparator.comparing(Job.Run::queuedAt))
-                .forEach(run -> operations.start(run.job().target(), TIMEOUT, own -> perform(own, run)));
+                .forEachOrdered(run -> startIfFree(swarm.localView(), run));
         return scheduled.stream()
                 .map(settings -> Duration.between(now, settings.value().nextDue()))
                 .map(delay -> delay.compareTo(Duration.ZERO) > 0 && delay.compareTo(MAX_TIMER_DELAY) < 0
@@ -115,11 +123,22 @@ public final class JobController implements Controller {
                 .min(Comparator.naturalOrder());
     }
 
+    /** A restore test that waits for a stalled volume does not delay a backup. */
+    private void startIfFree(SwarmView view, Job.Run run) {
+        Job job = run.job();
+        boolean backup = job.kind() == Job.Kind.BACKUP;
+        String other = new Job(backup ? Job.Kind.VERIFY : Job.Kind.BACKUP, job.target()).key();
+        if (!operations.running().contains(other)
+                || backup && view.get(Job.RUN, other).filter(Job.Run::waiting).isPresent()) {
+            operations.start(job.key(), TIMEOUT, own -> perform(own, run));
+        }
+    }
+
     /** Queues the run and stores the next due time in one change, so that no leader repeats or loses a run. */
     private static void queueIfDue(SwarmTransaction tx, String key, Instant now) {
         tx.get(Job.SETTINGS, key)
-                .filter(settings ->
-                        !settings.nextDue().isAfter(now) && tx.get(Job.RUN, key).isEmpty())
+                .filter(settings -> !settings.nextDue().isAfter(now)
+                        && tx.get(Job.RUN, key).stream().allMatch(Job.Run::isReplaceable))
                 .ifPresent(settings -> {
                     tx.put(Job.RUN, key, Job.Run.queued(settings.job(), settings.keep(), now));
                     tx.put(Job.SETTINGS, key, settings.dueAfter(now));
@@ -128,17 +147,16 @@ public final class JobController implements Controller {
 
     private void perform(Swarm swarm, Job.Run run) throws InterruptedException {
         Job job = run.job();
+        RunContext context = new RunContext(swarm, run);
         // The run may have ended after the controller read it.
-        if (swarm.view()
-                .get(Job.RUN, job.key())
-                .filter(stored -> stored.id().equals(run.id()))
-                .isEmpty()) {
+        if (!context.isCurrent(swarm.view())) {
             return;
         }
-        RunContext context = new RunContext(swarm, run);
         Job.Result result = context.result(attempt(context));
         swarm.update(tx -> {
-            tx.delete(Job.RUN, job.key());
+            if (context.isCurrent(tx)) {
+                tx.delete(Job.RUN, job.key());
+            }
             tx.put(Job.RESULT, job.key(), result);
             tx.event(
                     job.verb(),

@@ -46,6 +46,7 @@ record RestoreTest(RunContext context, Target target, VolumeRuns volumeRuns) {
             context.showStep("Testing volume " + snapshot.getKey());
             context.attempt("volume " + snapshot.getKey(), () -> check(state, snapshot.getKey(), snapshot.getValue()));
         }
+        volumeRuns.awaitStalled();
         return "Verified " + tested + snapshots.size() + (snapshots.size() == 1 ? " volume" : " volumes");
     }
 

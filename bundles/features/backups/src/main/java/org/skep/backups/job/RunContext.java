@@ -3,9 +3,11 @@ package org.skep.backups.job;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmView;
 import org.skep.backups.state.Job;
 
 /** Reports the progress of a run, and collects its problems, so that one failed volume does not end the run. */
@@ -40,7 +42,28 @@ final class RunContext {
     }
 
     void showStep(String step) throws InterruptedException {
-        swarm.update(tx -> tx.put(Job.RUN, run.job().key(), run.at(step)));
+        show(run.at(step, false));
+    }
+
+    void showWaiting(String step) throws InterruptedException {
+        show(run.at(step, true));
+    }
+
+    private void show(Job.Run progress) throws InterruptedException {
+        if (!swarm.localView().get(Job.RUN, run.job().key()).equals(Optional.of(progress))) {
+            swarm.update(tx -> {
+                if (isCurrent(tx)) {
+                    tx.put(Job.RUN, run.job().key(), progress);
+                }
+            });
+        }
+    }
+
+    /** Returns false if the run has ended, or the job's next run has replaced it. */
+    boolean isCurrent(SwarmView view) {
+        return view.get(Job.RUN, run.job().key())
+                .filter(stored -> stored.id().equals(run.id()))
+                .isPresent();
     }
 
     /** Runs a part of the work, and records its failure. */
@@ -58,10 +81,6 @@ final class RunContext {
 
     void warn(String warning) {
         warnings.add(warning);
-    }
-
-    boolean hasFailed() {
-        return !problems.isEmpty();
     }
 
     Job.Result result(String summary) {

@@ -1,6 +1,8 @@
 package org.skep.backups.job;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -8,7 +10,9 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.volume.BackupProblem;
 import org.skep.protocol.volume.ForgetSnapshotsRequest;
 import org.skep.protocol.volume.SnapshotDeletion;
@@ -17,95 +21,181 @@ import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRequest;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeSnapshotRequest;
-import org.skep.shell.commands.progress.WaitLoop;
 import org.skep.store.View;
 import org.skep.store.volume.VolumeLease;
 
-/** Has the bundle {@code org.skep.volumes} back up or test a volume, and waits for the result. */
-record VolumeRuns(Supplier<View> state, Control control, RunContext context) {
+/**
+ * Has the bundle {@code org.skep.volumes} back up or test volumes, one after another. A volume that stalls continues
+ * beside the later volumes. The failures are recorded in the context.
+ */
+final class VolumeRuns {
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    /** Waits before the volumes are read again. */
+    interface Pause {
+        void run() throws InterruptedException;
+    }
 
-    VolumeBackupRun backUp(Volume volume) throws InterruptedException {
-        VolumeBackupPolicy.Builder policy = volume.getSpec().getBackup().toBuilder()
-                .clearSchedule()
-                .clearTimezone()
-                .clearKeep()
-                .setTarget(context.targetName())
-                .setSwarmBackupId(context.run().id());
-        return run(
-                volume.getId(),
-                leader -> leader.backUpVolume(VolumeBackupRequest.newBuilder()
-                        .setReference(volume.getId())
-                        .setPolicy(policy)
-                        .build()));
+    interface ResultHandler {
+        void accept(VolumeBackupRun succeeded) throws InterruptedException;
+    }
+
+    private final Supplier<View> state;
+    private final Control control;
+    private final RunContext context;
+    private final Pause pause;
+    private final List<Operation> unfinished = new ArrayList<>();
+
+    VolumeRuns(Supplier<View> state, Control control, RunContext context, Pause pause) {
+        this.state = state;
+        this.control = control;
+        this.context = context;
+        this.pause = pause;
+    }
+
+    /** Continues an unfinished backup of the volume, so that a volume that is slower than the schedule is saved too. */
+    void backUp(Volume volume, ResultHandler handler) throws InterruptedException {
+        VolumeBackupRequest request = VolumeBackupRequest.newBuilder()
+                .setReference(volume.getId())
+                .setPolicy(VolumeBackupPolicy.newBuilder()
+                        .setTarget(context.targetName())
+                        .setSwarmBackupId(context.run().id()))
+                .build();
+        Operation operation = new Operation(volume, leader -> leader.backUpVolume(request), handler);
+        operation.run = volume.getBackup().getRunsList().stream()
+                .filter(run -> !run.hasFinishedAt()
+                        && run.getBackup().getTarget().equals(context.targetName())
+                        && !List.of("", context.run().id())
+                                .contains(run.getBackup().getSwarmBackupId()))
+                .findFirst();
+        operation.run.ifPresent(
+                run -> context.warn("the backup of volume " + Names.of(volume) + " began in an earlier run"));
+        start(operation);
     }
 
     void verify(Volume volume, String snapshot) throws InterruptedException {
-        SnapshotSelection.Builder selection =
-                SnapshotSelection.newBuilder().setTarget(context.targetName()).setSnapshot(snapshot);
-        run(
-                volume.getId(),
-                leader -> leader.verifyVolumeBackup(VolumeSnapshotRequest.newBuilder()
-                        .setReference(volume.getId())
-                        .setSelection(selection)
-                        .build()));
+        VolumeSnapshotRequest request = VolumeSnapshotRequest.newBuilder()
+                .setReference(volume.getId())
+                .setSelection(selection().setSnapshot(snapshot))
+                .build();
+        start(new Operation(volume, leader -> leader.verifyVolumeBackup(request), run -> {}));
     }
 
-    void forget(String volumeId, List<String> snapshots) throws InterruptedException {
-        SnapshotDeletion.Builder deletion = SnapshotDeletion.newBuilder()
-                .setRepository(SnapshotSelection.newBuilder().setTarget(context.targetName()))
-                .addAllSnapshotIds(snapshots);
-        run(
-                volumeId,
-                leader -> leader.forgetVolumeSnapshots(ForgetSnapshotsRequest.newBuilder()
-                        .setReference(volumeId)
-                        .setDeletion(deletion)
-                        .build()));
+    void forget(Volume volume, List<String> snapshots) throws InterruptedException {
+        ForgetSnapshotsRequest request = ForgetSnapshotsRequest.newBuilder()
+                .setReference(volume.getId())
+                .setDeletion(
+                        SnapshotDeletion.newBuilder().setRepository(selection()).addAllSnapshotIds(snapshots))
+                .build();
+        start(new Operation(volume, leader -> leader.forgetVolumeSnapshots(request), run -> {}));
     }
 
-    private VolumeBackupRun run(String volumeId, LeaderStub.LeaderCall<VolumeBackupRun> request)
-            throws InterruptedException {
-        String id = WaitLoop.every(POLL_INTERVAL, () -> queue(volumeId, request))
-                .until(Optional::isPresent)
-                .orElseThrow()
-                .getId();
-        VolumeBackupRun run =
-                WaitLoop.every(POLL_INTERVAL, () -> read(volumeId, id)).until(VolumeBackupRun::hasFinishedAt);
-        run.getWarningsList().forEach(context::warn);
-        if (run.getState() != VolumeBackupRun.State.SUCCEEDED) {
-            BackupProblem problem = run.getProblem();
-            throw SkepException.state(problem.getCode(), problem.getMessage(), problem.getHint());
+    private SnapshotSelection.Builder selection() {
+        return SnapshotSelection.newBuilder().setTarget(context.targetName());
+    }
+
+    /** Waits for the stalled volumes, but only until the job's next run replaces this run. */
+    void awaitStalled() throws InterruptedException {
+        while (!unfinished.isEmpty() && context.isCurrent(context.swarm().localView())) {
+            context.showWaiting("Waiting for " + unfinished.get(0));
+            poll();
         }
-        return run;
+        unfinished.forEach(operation -> context.fail(operation
+                + " did not finish before the next backup; \"volume backup --cancel\" ends the volume's operation"));
+        unfinished.clear();
     }
 
-    /** Returns empty while the volume is busy, for example with its own scheduled backup. */
-    private Optional<VolumeBackupRun> queue(String volumeId, LeaderStub.LeaderCall<VolumeBackupRun> request) {
-        try {
-            return VolumeLease.isIdle(volume(volumeId))
-                    ? Optional.of(control.leader().call(request))
-                    : Optional.empty();
-        } catch (SkepException e) {
-            if (e.code().equals(ErrorCodes.VOLUME_BUSY)) {
-                return Optional.empty();
+    private void start(Operation operation) throws InterruptedException {
+        Instant start = context.swarm().now();
+        if (!operation.advance()) {
+            unfinished.add(operation);
+        }
+        while (unfinished.contains(operation) && context.swarm().now().isBefore(start.plus(operation.stallTime()))) {
+            poll();
+        }
+    }
+
+    private void poll() throws InterruptedException {
+        pause.run();
+        for (Operation operation : List.copyOf(unfinished)) {
+            if (operation.advance()) {
+                unfinished.remove(operation);
             }
-            throw e;
         }
     }
 
-    private VolumeBackupRun read(String volumeId, String runId) {
-        return volume(volumeId).getBackup().getRunsList().stream()
-                .filter(run -> run.getId().equals(runId))
-                .findFirst()
-                .orElseThrow(() -> SkepException.state(
-                        ErrorCodes.OUTCOME_UNKNOWN, "the volume does not record the operation", ""));
-    }
+    private final class Operation {
+        private final Volume volume;
+        private final LeaderStub.LeaderCall<VolumeBackupRun> request;
+        private final ResultHandler handler;
+        /** Empty while the volume is busy, for example with its own scheduled backup. */
+        private Optional<VolumeBackupRun> run = Optional.empty();
 
-    private Volume volume(String id) {
-        return state.get()
-                .volumes()
-                .get(id)
-                .orElseThrow(() -> SkepException.state(ErrorCodes.NOT_FOUND, "the volume was removed", ""));
+        Operation(Volume volume, LeaderStub.LeaderCall<VolumeBackupRun> request, ResultHandler handler) {
+            this.volume = volume;
+            this.request = request;
+            this.handler = handler;
+        }
+
+        /** Returns whether the operation has ended. */
+        boolean advance() throws InterruptedException {
+            try {
+                Volume current = state.get()
+                        .volumes()
+                        .get(volume.getId())
+                        .orElseThrow(() -> SkepException.state(ErrorCodes.NOT_FOUND, "the volume was removed", ""));
+                run = run.map(queued -> read(current, queued.getId())).or(() -> queue(current));
+                if (run.filter(VolumeBackupRun::hasFinishedAt).isEmpty()) {
+                    return false;
+                }
+                finish(run.orElseThrow());
+            } catch (SkepException e) {
+                context.fail("volume " + Names.of(volume) + ": " + e.line());
+            }
+            return true;
+        }
+
+        private Optional<VolumeBackupRun> queue(Volume current) {
+            try {
+                return VolumeLease.isIdle(current)
+                        ? Optional.of(control.leader().call(request))
+                        : Optional.empty();
+            } catch (SkepException e) {
+                if (e.code().equals(ErrorCodes.VOLUME_BUSY)) {
+                    return Optional.empty();
+                }
+                throw e;
+            }
+        }
+
+        private static VolumeBackupRun read(Volume current, String id) {
+            return current.getBackup().getRunsList().stream()
+                    .filter(recorded -> recorded.getId().equals(id))
+                    .findFirst()
+                    .orElseThrow(() -> SkepException.state(
+                            ErrorCodes.OUTCOME_UNKNOWN, "the volume does not record the operation", ""));
+        }
+
+        private void finish(VolumeBackupRun finished) throws InterruptedException {
+            finished.getWarningsList().forEach(context::warn);
+            if (finished.getState() != VolumeBackupRun.State.SUCCEEDED) {
+                BackupProblem problem = finished.getProblem();
+                throw SkepException.state(problem.getCode(), problem.getMessage(), problem.getHint());
+            }
+            handler.accept(finished);
+        }
+
+        Duration stallTime() {
+            return VolumeBackupSummary.stallTime(run.orElse(VolumeBackupRun.getDefaultInstance()));
+        }
+
+        private String step() {
+            return run.map(active -> active.getStep().isEmpty() ? "queued" : active.getStep())
+                    .orElse("busy");
+        }
+
+        @Override
+        public String toString() {
+            return "volume " + Names.of(volume) + " (" + step() + ")";
+        }
     }
 }

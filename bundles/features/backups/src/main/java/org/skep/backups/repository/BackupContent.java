@@ -52,7 +52,7 @@ public record BackupContent(String id, Backup state) {
                         PluginResources.decode(resource, SavedVolume.TYPE).value());
     }
 
-    private <T extends Record> List<T> resources(ResourceType<T> type) {
+    public <T extends Record> List<T> resources(ResourceType<T> type) {
         return objects().pluginResources().withIdPrefix(PluginResources.prefix(OWNER, type.kind())).stream()
                 .map(resource -> PluginResources.decode(resource, type).value())
                 .toList();

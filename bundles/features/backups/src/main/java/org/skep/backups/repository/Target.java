@@ -8,17 +8,22 @@ import java.security.DigestInputStream;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.util.Sha256;
+import org.skep.backups.state.Retention;
 import org.skep.protocol.DeletionRules;
+import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.store.backup.Backup;
 import org.skep.store.backup.BackupFile;
 import org.skep.store.backup.Passphrase;
 import org.skep.volumes.restic.ResticRepository;
+import org.skep.volumes.restic.TargetPassword;
 
 /**
  * The restic repositories of a backup target, as this node reaches them. Each volume has a repository, and each snapshot
@@ -42,6 +47,7 @@ public class Target {
 
     private static final String ROOT = "swarm";
     private static final String STATE_FILE = "state";
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private final Path stateDir;
     private final StoredBackupTarget stored;
@@ -53,6 +59,40 @@ public class Target {
 
     public String location() {
         return stored.getTarget().getRepository();
+    }
+
+    public StoredBackupTarget stored() {
+        return stored;
+    }
+
+    /** Returns this target with the password that the content of a password file stands for. */
+    public Target withPassword(byte[] file) throws InterruptedException {
+        List<Target> candidates = TargetPassword.candidates(file).stream()
+                .map(password -> new Target(
+                        stateDir, stored.toBuilder().setPassword(password).build()))
+                .toList();
+        for (Target candidate : candidates.subList(0, candidates.size() - 1)) {
+            if (candidate.acceptsPassword()) {
+                return candidate;
+            }
+        }
+        return candidates.get(candidates.size() - 1);
+    }
+
+    public boolean acceptsPassword() throws InterruptedException {
+        try {
+            backups();
+            return true;
+        } catch (SkepException e) {
+            if (e.code().equals(ResticRepository.WRONG_PASSWORD)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    public List<VolumeSnapshot> snapshotsOf(String volume) throws InterruptedException {
+        return volume(volume).snapshots().orElse(List.of());
     }
 
     public ResticRepository volume(String name) {
@@ -73,6 +113,20 @@ public class Target {
         return volume(STATE_REPOSITORY);
     }
 
+    public void prepare() throws InterruptedException {
+        state().prepare();
+    }
+
+    /** Deletes only the states, and not the snapshots of their volumes. */
+    public void deleteBackups(List<String> ids) throws InterruptedException {
+        state().delete(ids);
+    }
+
+    public void expireBackups(Retention keep, String swarmId, List<SnapshotHold> holds, Set<String> keptIds)
+            throws InterruptedException {
+        state().forgetSwarmBackups(keep.rules(), swarmId, holds, keptIds);
+    }
+
     public Scratch scratch() throws IOException {
         return Scratch.create(stateDir);
     }
@@ -80,6 +134,13 @@ public class Target {
     /** Returns the backups, oldest first. */
     public List<VolumeSnapshot> backups() throws InterruptedException {
         return state().snapshots().orElse(List.of());
+    }
+
+    /** Returns the IDs of the runs whose snapshots of volumes a backup requires. */
+    public Set<String> requiredRuns() throws InterruptedException {
+        return backups().stream()
+                .flatMap(backup -> backup.getSwarmBackupIdsList().stream())
+                .collect(Collectors.toSet());
     }
 
     /** Returns the backups of one swarm, oldest first. */
@@ -99,7 +160,21 @@ public class Target {
         try (Scratch scratch = scratch()) {
             byte[] file = Files.readAllBytes(
                     download(id, scratch, List.of(STATE_FILE)).resolve(STATE_FILE));
-            return new BackupContent(id, BackupFile.open("backup " + DeletionRules.shortId(id), file, passphrase()));
+            return new BackupContent(id, decrypt("backup " + DeletionRules.shortId(id), file));
+        }
+    }
+
+    /** restic ignores a byte-order mark before the password, but the key of the state depends on the mark. */
+    private Backup decrypt(String name, byte[] file) {
+        String password = stored.getPassword();
+        try {
+            return BackupFile.open(name, file, passphrase(password));
+        } catch (SkepException e) {
+            return BackupFile.open(
+                    name,
+                    file,
+                    passphrase(
+                            password.startsWith(BYTE_ORDER_MARK) ? password.substring(1) : BYTE_ORDER_MARK + password));
         }
     }
 
@@ -175,13 +250,13 @@ public class Target {
     public String save(Scratch scratch, Backup backup, List<String> backupIds)
             throws IOException, InterruptedException {
         Path root = Files.createDirectories(scratch.path().resolve(ROOT));
-        Files.write(root.resolve(STATE_FILE), BackupFile.seal(backup, passphrase()));
+        Files.write(root.resolve(STATE_FILE), BackupFile.seal(backup, passphrase(stored.getPassword())));
         return DeletionRules.shortId(
                 state().save(root, backup.cluster().getId(), backupIds).getSnapshotId());
     }
 
     /** The password of an existing target may be shorter than a passphrase must be. */
-    private Passphrase passphrase() {
-        return Passphrase.of("skep-backup:" + stored.getPassword());
+    private static Passphrase passphrase(String password) {
+        return Passphrase.of("skep-backup:" + password);
     }
 }

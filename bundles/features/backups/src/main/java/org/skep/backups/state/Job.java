@@ -6,6 +6,7 @@ import java.util.Locale;
 import org.skep.api.swarm.ResourceType;
 import org.skep.control.schedule.CronSchedule;
 import org.skep.protocol.Ids;
+import org.skep.protocol.volume.VolumeBackupPolicy;
 
 /** The backups or the restore tests of one target. The job's resources have the name {@link #key}. */
 public record Job(Kind kind, String target) {
@@ -20,6 +21,14 @@ public record Job(Kind kind, String target) {
     }
 
     public record Settings(Job job, String schedule, String timezone, Retention keep, Instant nextDue) {
+        /** Returns the settings in the form that the deletion rules compare. */
+        public VolumeBackupPolicy policy() {
+            return VolumeBackupPolicy.newBuilder()
+                    .setSchedule(schedule)
+                    .setKeep(keep.rules())
+                    .build();
+        }
+
         public Settings dueAfter(Instant time) {
             return new Settings(
                     job,
@@ -30,14 +39,23 @@ public record Job(Kind kind, String target) {
         }
     }
 
-    /** A run that is queued or in progress. A new leader starts the run again. */
-    public record Run(Job job, String id, Instant queuedAt, Retention keep, String step) {
+    /**
+     * A run that is queued or in progress. A new leader starts the run again.
+     *
+     * @param waiting whether the run only waits for stalled volumes, and therefore delays no backup
+     */
+    public record Run(Job job, String id, Instant queuedAt, Retention keep, String step, boolean waiting) {
         public static Run queued(Job job, Retention keep, Instant now) {
-            return new Run(job, Ids.random(), now, keep, "");
+            return new Run(job, Ids.random(), now, keep, "", false);
         }
 
-        public Run at(String nextStep) {
-            return new Run(job, id, queuedAt, keep, nextStep);
+        public Run at(String nextStep, boolean nowWaiting) {
+            return new Run(job, id, queuedAt, keep, nextStep, nowWaiting);
+        }
+
+        /** Returns whether the job's next run may take the place of this run. */
+        public boolean isReplaceable() {
+            return waiting && job.kind() == Kind.BACKUP;
         }
     }
 

@@ -1,5 +1,6 @@
 package org.skep.backups.state;
 
+import java.util.stream.Collectors;
 import org.skep.protocol.volume.SnapshotRetention;
 
 /** The stored form of {@link SnapshotRetention}. */
@@ -26,5 +27,15 @@ public record Retention(int last, int hourly, int daily, int weekly, int monthly
                 .setMonthly(monthly)
                 .setYearly(yearly)
                 .build();
+    }
+
+    /** Returns the rules as flags. */
+    @Override
+    public String toString() {
+        return equals(KEEP_ALL)
+                ? "all backups"
+                : rules().getAllFields().entrySet().stream()
+                        .map(rule -> "--keep-" + rule.getKey().getName() + " " + rule.getValue())
+                        .collect(Collectors.joining(" "));
     }
 }

@@ -1,7 +1,10 @@
 package org.skep.backups.state;
 
 import java.time.Instant;
+import java.util.List;
+import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
+import org.skep.api.swarm.SwarmView;
 
 /**
  * The snapshot of a volume in the newest backup in a target.
@@ -26,5 +29,12 @@ public record SavedVolume(
 
     public String key() {
         return key(target, volumeId);
+    }
+
+    public static List<SavedVolume> inTarget(SwarmView view, String target) {
+        return view.resources(TYPE).stream()
+                .map(Resource::value)
+                .filter(volume -> volume.target().equals(target))
+                .toList();
     }
 }

@@ -1,23 +1,37 @@
 package org.skep.backups.coverage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.skep.backups.SampleServices.service;
 
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.skep.api.SkepException;
+import org.skep.api.alert.Condition;
 import org.skep.api.monitor.Cell;
 import org.skep.backups.SimulatedSwarm;
 import org.skep.backups.coverage.LossReport.Line;
+import org.skep.backups.repository.Target;
 import org.skep.backups.state.Job;
 import org.skep.backups.state.Retention;
 import org.skep.backups.state.SavedState;
+import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.StubControl;
 import org.skep.protocol.Mount;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.volume.StoredBackupTarget;
+import org.skep.protocol.volume.VolumeSnapshot;
+import org.skep.testkit.FakeNodeQueries;
+import org.skep.volumes.backup.BackupTargetOperations;
 
 class LossReportTest {
 
@@ -137,5 +151,51 @@ class LossReportTest {
 
         swarm.plugin.update(tx -> tx.put(Job.RUN, job.key(), Job.Run.queued(job, Retention.KEEP_ALL, due)));
         assertThat(swarm.lossReport().jobs().get(0)).contains("A run is in progress");
+    }
+
+    @Test
+    void targetWithAScheduleIsInUse() throws InterruptedException {
+        Job job = new Job(Job.Kind.BACKUP, SimulatedSwarm.TARGET);
+        swarm.plugin.update(tx ->
+                tx.put(Job.SETTINGS, job.key(), new Job.Settings(job, "@daily", "", Retention.KEEP_ALL, swarm.now())));
+        BackupTargetOperations targets = new BackupTargetOperations(swarm.manager);
+
+        assertThatThrownBy(() -> targets.remove(job.target(), false)).hasMessageContaining("in use by a schedule");
+        targets.remove(job.target(), true);
+
+        assertThat(swarm.lossReport().jobs().get(0))
+                .contains("The target was removed")
+                .doesNotContain("Next run");
+    }
+
+    @Test
+    void leaderNoticesAnEmptiedOrUnreachableTarget() throws InterruptedException {
+        AtomicBoolean reachable = new AtomicBoolean(true);
+        Target empty = new Target(Path.of("unused"), StoredBackupTarget.getDefaultInstance()) {
+            @Override
+            public List<VolumeSnapshot> backups() {
+                if (!reachable.get()) {
+                    throw SkepException.state("BACKUP_TARGET_UNREACHABLE", "no response", "");
+                }
+                return List.of();
+            }
+        };
+        backUp();
+        swarm.start(new InspectionController(
+                swarm.manager,
+                new BackupInspector(
+                        stored -> empty,
+                        new StubControl(new FakeLeader()),
+                        new FakeNodeQueries(node -> Optional.empty()))));
+        swarm.settle();
+
+        assertThat(List.of(line(STATE).loss(), line(VOLUME).loss())).containsOnly("Everything");
+        assertThat(new SwarmBackupConditions(swarm.plugin, swarm::view).conditions())
+                .extracting(Condition::type)
+                .containsExactly("backup-missing");
+
+        reachable.set(false);
+        swarm.advance(Duration.ofHours(1));
+        assertThat(List.of(line(STATE).loss(), line(VOLUME).loss())).containsOnly("Unknown");
     }
 }

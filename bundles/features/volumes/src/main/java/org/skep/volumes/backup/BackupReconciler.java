@@ -18,12 +18,16 @@ import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.schedule.CronSchedule;
+import org.skep.control.server.volume.RetentionGuard;
+import org.skep.protocol.Cluster;
 import org.skep.protocol.Names;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeBackupStatus;
@@ -59,6 +63,8 @@ public final class BackupReconciler implements Reconciler {
     /** The threads of the runs that this instance started, by run ID. Used only on the loop. */
     private final Map<String, Thread> threads = new HashMap<>();
 
+    private final Map<String, Instant> startTimes = new HashMap<>();
+
     private StoreLoop storeLoop;
     private Timers timers;
     private Loop.Timer timer = () -> {};
@@ -72,7 +78,7 @@ public final class BackupReconciler implements Reconciler {
 
     @Activate
     public void start() {
-        storeLoop = new StoreLoop(loop, store, EnumSet.of(Kind.VOLUME, Kind.NODE), this);
+        storeLoop = new StoreLoop(loop, store, EnumSet.of(Kind.VOLUME, Kind.NODE, Kind.CLUSTER), this);
     }
 
     @Deactivate
@@ -148,7 +154,9 @@ public final class BackupReconciler implements Reconciler {
 
     private void reconcile() throws InterruptedException {
         threads.values().removeIf(thread -> !thread.isAlive());
+        startTimes.keySet().retainAll(threads.keySet());
         Instant now = timers.now();
+        endRestoreHolds(now);
         for (Volume volume : store.view().volumes().all()) {
             if (!advance(volume, now).equals(volume)) {
                 BackupRuns.update(store, volume.getId(), current -> advance(current, now));
@@ -156,6 +164,21 @@ public final class BackupReconciler implements Reconciler {
         }
         startQueuedRuns();
         setTimer(now);
+    }
+
+    /** The retention applies again to the snapshots that a restored swarm saves itself. */
+    private void endRestoreHolds(Instant now) throws InterruptedException {
+        if (RetentionGuard.restoreHolds(store.view()).stream().allMatch(SnapshotHold::hasEnd)) {
+            return;
+        }
+        store.update(tx -> {
+            Cluster.Builder cluster = tx.cluster().orElseThrow().toBuilder();
+            cluster.getSnapshotHoldsBuilderList().stream()
+                    .filter(hold -> !hold.hasEnd())
+                    .forEach(hold -> hold.setEnd(Times.timestamp(now)));
+            tx.update(cluster.build());
+            return null;
+        });
     }
 
     private Volume advance(Volume volume, Instant now) {
@@ -189,8 +212,10 @@ public final class BackupReconciler implements Reconciler {
         if (!isDue(status, now) || BackupRuns.active(volume).isPresent()) {
             return volume;
         }
-        VolumeBackupRun.Builder run =
-                VolumeBackupRun.newBuilder().setBackup(policy).setScheduled(true);
+        VolumeBackupRun.Builder run = VolumeBackupRun.newBuilder()
+                .setBackup(policy)
+                .setScheduled(true)
+                .addAllUsers(status.getUsersList());
         return withNextRun(BackupRuns.queue(volume, run, now), now);
     }
 
@@ -221,7 +246,8 @@ public final class BackupReconciler implements Reconciler {
     private void startQueuedRuns() throws InterruptedException {
         Collection<Volume> volumes = store.view().volumes().all();
         long running = volumes.stream()
-                .filter(volume -> hasRun(volume, VolumeBackupRun.State.RUNNING))
+                .filter(volume -> hasRun(volume, VolumeBackupRun.State.RUNNING)
+                        && !hasStalled(volume.getBackup().getRuns(0)))
                 .count();
         List<Volume> queued = volumes.stream()
                 .filter(volume -> hasRun(volume, VolumeBackupRun.State.QUEUED) && VolumeLease.isIdle(volume))
@@ -235,6 +261,13 @@ public final class BackupReconciler implements Reconciler {
                 running++;
             }
         }
+    }
+
+    private boolean hasStalled(VolumeBackupRun run) {
+        return startTimes
+                .getOrDefault(run.getId(), loop.now())
+                .plus(VolumeBackupSummary.stallTime(run))
+                .isBefore(loop.now());
     }
 
     /** After a leader change, a backup waits until the volume's node has reconnected or is down. */
@@ -265,6 +298,7 @@ public final class BackupReconciler implements Reconciler {
                 new BackupRunner(store, broker, lease, volume, run, loop::now),
                 "skep-volume-" + BackupRuns.noun(run) + "-" + Names.of(volume));
         threads.put(run.getId(), thread);
+        startTimes.put(run.getId(), loop.now());
         thread.start();
         return true;
     }

@@ -9,7 +9,9 @@ import java.util.function.UnaryOperator;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.NodeCall;
+import org.skep.control.server.volume.BackupRights;
 import org.skep.control.server.volume.BackupTargets;
+import org.skep.control.server.volume.RetentionGuard;
 import org.skep.control.server.volume.VolumeMoveValidator;
 import org.skep.control.server.volume.VolumeNodes;
 import org.skep.control.support.ControlErrors;
@@ -21,6 +23,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.ExecStart;
@@ -28,7 +31,9 @@ import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.value.GoDuration;
+import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.SnapshotDeletion;
+import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.SnapshotSelection;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRun;
@@ -39,6 +44,7 @@ import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.store.Store;
 import org.skep.store.volume.VolumeLease;
+import org.skep.store.volume.VolumeUse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -132,9 +138,15 @@ final class BackupRunner implements Runnable {
             // An older node would not tag the snapshot.
             BackupNodes.requireSwarmBackups(node);
         }
-        VolumeBackupStep.Builder step = step(policy.getTarget(), volumeName)
-                .setKeep(policy.getKeep())
-                .setSwarmBackupId(policy.getSwarmBackupId());
+        VolumeBackupStep.Builder step =
+                step(policy.getTarget(), volumeName).setSwarmBackupId(policy.getSwarmBackupId());
+
+        if (policy.getSwarmBackupId().isEmpty()) {
+            lease.update(volume -> new RetentionGuard(volume).beforeBackup(policy, startedAt));
+        }
+        // The stored rules may have become longer while the run was queued.
+        step.setKeep(DeletionRules.keepingRetention(volume().getSpec().getBackup(), policy)
+                .getKeep());
         // An unusable target must fail the backup before any task stops.
         showStep("opening the repository");
         call(node, step.setAction(VolumeBackupStep.Action.PREPARE), this::checkNotEnded);
@@ -142,26 +154,45 @@ final class BackupRunner implements Runnable {
             runBeforeCommand(node, policy.getBeforeList());
         }
         if (policy.getMode() == VolumeBackupPolicy.Mode.STOP) {
+            if (rights().userOf(BackupSetting.BACKUP_SETTING_MODE).isPresent()) {
+                rights().require(BackupSetting.BACKUP_SETTING_MODE, new VolumeUse(store.view()).liveTasks(volume()));
+            }
             stopTasks(node);
         }
-        showStep("saving the data");
+        showStep(VolumeBackupSummary.SAVING_STEP);
         VolumeBackupStepResult saved = call(node, step.setAction(VolumeBackupStep.Action.SAVE), this::checkNotEnded);
         // This write fails if the lock has expired, in which case tasks may have changed the data.
         lease.update(volume -> VolumeLease.withStoppedTasks(withSnapshot(volume, saved), false));
-        if (DeletionRules.keepsAll(policy)) {
-            return;
+        if (!step.getKeep().equals(SnapshotRetention.getDefaultInstance())) {
+            expire(node, step);
         }
+    }
+
+    private BackupRights rights() {
+        return new BackupRights(store.view(), volume(), run.getUsersList());
+    }
+
+    private void expire(Node node, VolumeBackupStep.Builder step) throws InterruptedException {
+        step.addAllHolds(new RetentionGuard(volume()).holds(store.view(), run));
+        int requiredLevel = step.getHoldsCount() > 0 ? FeatureLevel.SAFETY_RULES : FeatureLevel.VOLUME_MARKERS;
         if (new RestoreModeRules(store.view()).paused()) {
             warn("old snapshots were not removed: the swarm is being restored");
-        } else if (node.getDescription().getFeatureLevel() < FeatureLevel.VOLUME_MARKERS) {
-            // That version would also expire the snapshots of other data.
+        } else if (node.getDescription().getFeatureLevel() < requiredLevel) {
+            // That version would also expire held snapshots, or those of other data.
             warn("old snapshots were not removed: upgrade Skep on node " + Names.of(node));
         } else {
             showStep("removing old snapshots");
             try {
-                call(node, step.setAction(VolumeBackupStep.Action.FORGET), this::checkNotEnded);
+                rights().require(BackupSetting.BACKUP_SETTING_KEEP);
+                int held = call(node, step.setAction(VolumeBackupStep.Action.FORGET), this::checkNotEnded)
+                        .getHeld();
+                if (held > 0) {
+                    warn(
+                            "kept " + held
+                                    + " of the snapshots from before a shorter retention or a restore of the swarm; \"volume forget\" deletes snapshots");
+                }
             } catch (SkepException e) {
-                warn("old snapshots were not removed: " + e.getMessage());
+                warn("old snapshots were not removed: " + e.line());
             }
         }
     }
@@ -292,12 +323,10 @@ final class BackupRunner implements Runnable {
     }
 
     private void runBeforeCommand(Node node, List<String> command) throws InterruptedException {
-        Optional<Task> task = new BeforeCommandTask(store.view()).find(volume(), node);
+        Optional<Task> task = new BeforeCommandTask(store.view()).find(volume(), node, rights());
         if (task.isEmpty()) {
-            throw SkepException.state(
-                    "BEFORE_COMMAND_FAILED",
-                    "the before command cannot run: no running task writes to the volume",
-                    "start the service, or save the files as they are with --before ''");
+            warn("the before command of volume " + volumeName + " did not run, because no task writes to the volume");
+            return;
         }
         showStep("running the before command");
         ExecStart.Builder start =

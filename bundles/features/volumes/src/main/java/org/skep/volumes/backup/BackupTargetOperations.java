@@ -1,6 +1,5 @@
 package org.skep.volumes.backup;
 
-import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
@@ -24,12 +23,14 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.BackupTargetList;
 import org.skep.protocol.volume.CreateBackupTargetRequest;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.store.Kind;
 import org.skep.store.View;
+import org.skep.volumes.restic.TargetPassword;
 import org.skep.volumes.restic.TargetSyntax;
 
 /** Serves the Control API calls for backup targets. */
@@ -74,15 +75,13 @@ public record BackupTargetOperations(ManagerStore store) implements ControlMetho
             }
             StoredBackupTarget stored = StoredBackupTarget.newBuilder()
                     .setTarget(target)
-                    .setPassword(password(tx, request.getPasswordSecret()))
+                    .setPassword(TargetPassword.of(
+                            read(tx, request.getPasswordSecret()), "secret " + request.getPasswordSecret()))
                     .putAllVariables(
                             request.getEnvSecret().isEmpty()
                                     ? Map.of()
                                     : TargetSyntax.variables(
-                                            read(tx, request.getEnvSecret())
-                                                    .lines()
-                                                    .toList(),
-                                            "secret " + request.getEnvSecret()))
+                                            read(tx, request.getEnvSecret()), "secret " + request.getEnvSecret()))
                     .build();
             if (stored.getSerializedSize() > MAX_TARGET_BYTES) {
                 throw invalid("the backup target and its secrets exceed " + MAX_TARGET_BYTES + " bytes", "");
@@ -98,7 +97,7 @@ public record BackupTargetOperations(ManagerStore store) implements ControlMetho
         });
     }
 
-    void remove(String name, boolean force) {
+    public void remove(String name, boolean force) {
         store.update(tx -> {
             Secret secret = new BackupTargets(tx).secret(name);
             List<String> volumes = tx.volumes().all().stream()
@@ -112,28 +111,31 @@ public record BackupTargetOperations(ManagerStore store) implements ControlMetho
                         "backup target " + name + " is in use by these volumes: " + String.join(", ", volumes),
                         "run \"volume backup --no-schedule VOLUME\" first, or use --force");
             }
+            if (!force) {
+                requireNoSchedule(tx, name, "backup", "swarm backup --target");
+                requireNoSchedule(tx, name, "verify", "backup-target verify");
+            }
             tx.delete(Kind.SECRET, secret.getId());
             return null;
         });
     }
 
-    /** Strips white space, as restic does with a password file. */
-    private static String password(View view, String secret) {
-        String password = read(view, secret).strip();
-        if (password.isEmpty() || password.indexOf('\0') >= 0) {
-            throw invalid("secret " + secret + " does not contain a password", "the password must be text");
+    /** Reads the resources of the bundle {@code org.skep.backups}, whose schedules also count while it is stopped. */
+    private static void requireNoSchedule(View view, String target, String job, String command) {
+        if (view.pluginResources()
+                .get(PluginResources.id("org.skep.backups", "settings", job + "/" + target))
+                .isPresent()) {
+            throw SkepException.state(
+                    ErrorCodes.IN_USE,
+                    "backup target " + target + " is in use by a schedule",
+                    "run \"" + command + " " + target + " --no-schedule\" first, or use --force");
         }
-        return password;
     }
 
-    private static String read(View view, String secret) {
+    private static byte[] read(View view, String secret) {
         ContentReader<Secret> secrets = new ContentReader<>(ContentKind.SECRET, view);
         StoredContent first = ReferenceResolver.resolve("secret", secret, secrets.firstVersions(), StoredContent::name);
-        ByteString data = secrets.newest(first).data();
-        if (!data.isValidUtf8()) {
-            throw invalid("secret " + secret + " is not UTF-8 text", "");
-        }
-        return data.toStringUtf8();
+        return secrets.newest(first).data().toByteArray();
     }
 
     private static SkepException invalid(String message, String hint) {

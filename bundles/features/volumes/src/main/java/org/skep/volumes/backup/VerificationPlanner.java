@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.control.Stacks;
+import org.skep.control.server.volume.BackupRights;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
@@ -17,6 +18,7 @@ import org.skep.protocol.TaskSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.VolumeVerification;
+import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.store.RegistryAuthInjector;
@@ -47,6 +49,7 @@ record VerificationPlanner(View view, Volume volume, Node node) {
 
     private TaskSpec command(List<String> command) {
         Task task = RegistryAuthInjector.inject(sampleTask(), view);
+        new BackupRights(view, volume).require(BackupSetting.BACKUP_SETTING_VERIFY, List.of(task));
         NodeDescription host = node.getDescription();
         ContainerSpec expanded = TaskTemplates.expand(
                 task.toBuilder().setNodeId(node.getId()).build(),

@@ -19,6 +19,7 @@ import org.skep.control.server.NodeCall;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.validation.NameValidator;
 import org.skep.control.server.volume.BackupPolicyValidator;
+import org.skep.control.server.volume.BackupSettingsWriter;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ErrorValues;
@@ -29,10 +30,10 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
+import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.SnapshotDeletion;
 import org.skep.protocol.volume.SnapshotSelection;
 import org.skep.protocol.volume.VolumeBackupPolicy;
@@ -76,7 +77,9 @@ public final class VolumeBackupOperations implements ControlMethods {
     @Override
     public void register(MethodBindings api) {
         api.addAction(ControlGrpc.getSetVolumeBackupPolicyMethod(), this::setPolicy);
-        api.addUnary(ControlGrpc.getBackUpVolumeMethod(), call -> backUp(call.getReference(), call.getPolicy()));
+        api.addUnary(
+                ControlGrpc.getBackUpVolumeMethod(),
+                call -> backUp(call.getReference(), call.getPolicy(), call.getNamedList()));
         api.addUnary(
                 ControlGrpc.getRestoreVolumeMethod(),
                 call -> restore(call.getReference(), call.getSelection(), call.getPending()));
@@ -94,29 +97,45 @@ public final class VolumeBackupOperations implements ControlMethods {
     public void setPolicy(VolumeBackupRequest request) {
         store.update(tx -> {
             Volume volume = ReferenceResolver.volume(tx, request.getReference());
-            VolumeSpec.Builder spec = volume.getSpec().toBuilder().clearBackup();
+
             if (request.hasPolicy()) {
                 BackupPolicyValidator.checkStored(tx, volume, request.getPolicy());
-                spec.setBackup(request.getPolicy());
             }
-            tx.update(volume.toBuilder().setSpec(spec).build());
+            tx.update(new BackupSettingsWriter(tx).save(volume, request.getPolicy(), request.getNamedList()));
             return null;
         });
     }
 
     public VolumeBackupRun backUp(String reference, VolumeBackupPolicy requested) {
+        return backUp(reference, requested, List.of());
+    }
+
+    private VolumeBackupRun backUp(String reference, VolumeBackupPolicy requested, List<BackupSetting> named) {
         return store.update(tx -> {
             Volume volume = ReferenceResolver.volume(tx, reference);
             VolumeBackupPolicy policy = requested.toBuilder()
                     .setTarget(targetName(volume, requested.getTarget()))
                     .build();
             BackupPolicyValidator.check(tx, volume, policy);
+            VolumeBackupPolicy stored = volume.getSpec().getBackup();
+            if (!policy.getSwarmBackupId().isEmpty()) {
+                // The settings and their users must come from the same state.
+                policy = stored.toBuilder()
+                        .clearSchedule()
+                        .clearTimezone()
+                        .clearKeep()
+                        .setTarget(policy.getTarget())
+                        .setSwarmBackupId(policy.getSwarmBackupId())
+                        .build();
+            }
+            BackupSettingsWriter settings = new BackupSettingsWriter(tx);
             return queue(
                     tx,
                     volume,
                     VolumeBackupRun.newBuilder()
-                            .setBackup(DeletionRules.keepingRetention(
-                                    volume.getSpec().getBackup(), policy)));
+                            .setBackup(DeletionRules.keepingRetention(stored, policy))
+                            .addAllUsers(settings.usersOfRun(volume, policy, named))
+                            .setRetentionConfirmed(settings.mayDeleteSnapshots()));
         });
     }
 

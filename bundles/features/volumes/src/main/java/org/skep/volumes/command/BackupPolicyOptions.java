@@ -1,9 +1,11 @@
 package org.skep.volumes.command;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.shell.commands.completion.BackupTargetNames;
 import org.skep.shell.commands.feature.RetentionOptions;
@@ -60,6 +62,17 @@ public final class BackupPolicyOptions {
     /** Returns whether a flag is given that has no effect on a single backup. */
     boolean requiresSaving() {
         return verify != null || exclude != null;
+    }
+
+    List<BackupSetting> named() {
+        List<BackupSetting> named = new ArrayList<>();
+        ifSet(before, value -> named.add(BackupSetting.BACKUP_SETTING_BEFORE));
+        ifSet(verify, value -> named.add(BackupSetting.BACKUP_SETTING_VERIFY));
+        ifSet(mode, value -> named.add(BackupSetting.BACKUP_SETTING_MODE));
+        if (retention.isSet()) {
+            named.add(BackupSetting.BACKUP_SETTING_KEEP);
+        }
+        return named;
     }
 
     /** Changes only the settings whose flags are given. */

@@ -40,7 +40,7 @@ public final class BackupTargetCreate implements ShellCommand {
             names = "--repository",
             required = true,
             paramLabel = "LOCATION",
-            description = "An absolute path, sftp:USER@HOST:PATH or s3:URL/BUCKET")
+            description = "An absolute path, sftp:USER@HOST:PATH, s3:URL/BUCKET or rest:URL")
     private String repository;
 
     @Option(

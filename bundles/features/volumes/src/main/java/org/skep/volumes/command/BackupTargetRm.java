@@ -40,7 +40,7 @@ public final class BackupTargetRm implements ShellCommand {
 
     @Option(
             names = {"-f", "--force"},
-            description = "Remove the target even if volumes use it")
+            description = "Remove the target even if volumes or schedules use it")
     private boolean force;
 
     private final Control control;

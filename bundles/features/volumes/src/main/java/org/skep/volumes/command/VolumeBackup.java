@@ -1,5 +1,6 @@
 package org.skep.volumes.command;
 
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -57,7 +58,7 @@ public final class VolumeBackup implements ShellCommand {
     @Option(names = "--schedule-timezone", paramLabel = "ZONE", description = "Time zone of the schedule (default UTC)")
     private String timezone;
 
-    @Option(names = "--no-schedule", description = "Remove the schedule and the stored settings")
+    @Option(names = "--no-schedule", description = "Remove the schedule, its target and its retention")
     private boolean noSchedule;
 
     @Option(names = "--cancel", description = "Cancel the backup, restore or restore test that is in progress")
@@ -75,11 +76,28 @@ public final class VolumeBackup implements ShellCommand {
         checkFlags();
         Volume volume = control.volumes().get(reference);
         VolumeBackupPolicy.Builder stored = volume.getSpec().getBackup().toBuilder();
-        VolumeBackupRequest.Builder request = VolumeBackupRequest.newBuilder().setReference(volume.getId());
+        VolumeBackupRequest.Builder request =
+                VolumeBackupRequest.newBuilder().setReference(volume.getId()).addAllNamed(options.named());
         if (cancel) {
             control.leader().call(leader -> leader.cancelVolumeBackup(LeaderStub.reference(volume.getId())));
         } else if (noSchedule) {
+            VolumeBackupPolicy remaining = stored.clearTarget()
+                    .clearSchedule()
+                    .clearTimezone()
+                    .clearKeep()
+                    .build();
+            if (!remaining.equals(VolumeBackupPolicy.getDefaultInstance())) {
+                request.setPolicy(remaining);
+            }
             control.leader().call(leader -> leader.setVolumeBackupPolicy(request.build()));
+            if (request.hasPolicy()) {
+                session.err()
+                        .println("These settings remain for backups of the swarm: "
+                                + remaining.getAllFields().keySet().stream()
+                                        .map(field -> "--" + field.getName())
+                                        .collect(Collectors.joining(", "))
+                                + ". Change them with --save.");
+            }
         } else if (save || schedule != null) {
             stored.setSchedule(schedule == null ? stored.getSchedule() : schedule)
                     .setTimezone(timezone == null ? stored.getTimezone() : timezone);

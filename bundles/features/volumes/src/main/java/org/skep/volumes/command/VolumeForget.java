@@ -78,6 +78,11 @@ public final class VolumeForget implements ShellCommand {
                 + chosen.stream()
                         .map(snapshot -> "\n  " + VolumeSnapshots.describe(snapshot))
                         .collect(Collectors.joining());
+        chosen.stream()
+                .filter(snapshot -> snapshot.getSwarmBackupIdsCount() > 0)
+                .forEach(snapshot -> session.err()
+                        .println("WARNING! A backup of the swarm needs snapshot "
+                                + DeletionRules.shortId(snapshot.getId()) + " to restore the volume."));
         if (!force && !new Confirmation(session).confirm(warning)) {
             throw SkepException.user("CANCELLED", "volume forget has been cancelled", "");
         }

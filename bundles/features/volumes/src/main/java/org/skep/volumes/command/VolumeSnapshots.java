@@ -64,7 +64,9 @@ public final class VolumeSnapshots implements ShellCommand {
                         snapshot -> options.noTrunc() ? snapshot.getId() : DeletionRules.shortId(snapshot.getId())),
                 Column.of("TIME", "Time", snapshot -> TableText.timestamp(Times.instant(snapshot.getTime()))),
                 Column.of("CREATED", "CreatedSince", snapshot -> HumanDurations.ago(snapshot.getTime(), now)),
-                Column.of("SERIES", "Series", DeletionRules::series));
+                Column.of("SERIES", "Series", DeletionRules::series),
+                Column.of(
+                        "SWARM BACKUP", "SwarmBackup", snapshot -> snapshot.getSwarmBackupIdsCount() > 0 ? "yes" : ""));
         return Outcome.table(columns, snapshots, options);
     }
 

@@ -93,9 +93,10 @@ final class VolumeBackupHandler {
                         step.getSwarmBackupId().isEmpty() ? List.of() : List.of(step.getSwarmBackupId())));
             }
             case FORGET ->
-                repository.forget(
+                result.setHeld(repository.forget(
                         step.getKeep(),
-                        new MarkerFile(directories.existing(volume)).read().getSeries());
+                        new MarkerFile(directories.existing(volume)).read().getSeries(),
+                        step.getHoldsList()));
             case DELETE -> repository.delete(step.getSnapshotIdsList());
             case DOWNLOAD -> result.mergeFrom(download(directories, repository, volume, step.getSnapshot()));
             case INSTALL -> install(directories, volume, step.getSeries());

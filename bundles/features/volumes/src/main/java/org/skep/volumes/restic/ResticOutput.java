@@ -27,6 +27,14 @@ final class ResticOutput {
     private static final Pattern PROCESSED = Pattern.compile("^processed \\d+ files, ([0-9.]+) ([KMGT]?)i?B in ");
     private static final Pattern LOCKED = Pattern.compile("(locked (?:exclusively )?by PID \\d+ on \\S+)");
 
+    private static final Pattern EXPIRED = Pattern.compile("^\\{([0-9a-f ]+)}$");
+    private static final Pattern NOT_REMOVED = Pattern.compile("^(Remove\\(|unable to remove).*");
+    /** The messages of the local, SFTP, REST and S3 back ends. S3 also reports that a wrong key "does not exist". */
+    private static final Pattern NO_REPOSITORY = Pattern.compile(
+            "unable to open config file.*(config: no such file or directory|(file|<config/>|[Ss]pecified (key|bucket)) does not exist)");
+
+    private static final Pattern URL_CREDENTIALS = Pattern.compile("://[^/@\\s]+@");
+
     private final List<String> messages = new ArrayList<>();
     private List<Map<String, String>> result = List.of();
     private String fileError = "";
@@ -80,6 +88,24 @@ final class ResticOutput {
                 .orElse(0L);
     }
 
+    /** Returns the short IDs that a dry run of {@code forget} would remove. */
+    synchronized List<String> expiredSnapshots() {
+        return findLast(EXPIRED).map(ids -> List.of(ids.group(1).split(" "))).orElse(List.of());
+    }
+
+    synchronized boolean lacksRepository() {
+        return findLast(NO_REPOSITORY).isPresent();
+    }
+
+    /** Omits the repeated attempts and the stack trace that follow a refused deletion. */
+    synchronized String removalError() {
+        return messages.stream()
+                .filter(NOT_REMOVED.asPredicate())
+                .findFirst()
+                .map(ResticOutput::oneLine)
+                .orElseGet(this::reason);
+    }
+
     synchronized String lockHolder() {
         return findLast(LOCKED).map(lock -> oneLine(lock.group(1))).orElse("locked");
     }
@@ -121,7 +147,7 @@ final class ResticOutput {
     }
 
     private static String oneLine(String text) {
-        String line = text.replaceAll("\\p{Cntrl}+", " ");
+        String line = URL_CREDENTIALS.matcher(text).replaceAll("://").replaceAll("\\p{Cntrl}+", " ");
         return line.length() > MAX_REASON_LENGTH ? "..." + line.substring(line.length() - MAX_REASON_LENGTH) : line;
     }
 

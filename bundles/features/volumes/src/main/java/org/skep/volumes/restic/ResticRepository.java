@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
+import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Times;
+import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeBackupStepResult;
@@ -30,6 +33,8 @@ import org.skep.protocol.volume.VolumeSnapshot;
 
 /** The restic repository of one volume, or of the swarm's state. Works with restic 0.14 and later. */
 public final class ResticRepository {
+
+    public static final String WRONG_PASSWORD = "BACKUP_WRONG_PASSWORD";
     /** The host name of all snapshots, so that a series continues if the volume moves. */
     private static final String HOST = "skep";
 
@@ -45,6 +50,9 @@ public final class ResticRepository {
 
     /** The leader limits the time of long commands, and cancels the request. */
     private static final Duration NO_TIMEOUT = Duration.ofDays(365);
+
+    /** A REST server takes a repository with such a name for a part of another repository. */
+    private static final Set<String> REST_PATHS = Set.of("config", "data", "index", "keys", "locks", "snapshots");
 
     private static final String DUMP = "dump";
     private static final int STATUS_INCOMPLETE = 3;
@@ -62,7 +70,8 @@ public final class ResticRepository {
         this.cache = cache;
         this.target = target;
         String base = target.getTarget().getRepository();
-        this.location = base.endsWith("/") || base.endsWith(":") ? base + volume : base + "/" + volume;
+        String name = base.startsWith("rest:") && REST_PATHS.contains(volume) ? "_" + volume : volume;
+        this.location = base.endsWith("/") || base.endsWith(":") ? base + name : base + "/" + name;
     }
 
     /**
@@ -115,14 +124,13 @@ public final class ResticRepository {
         // restic 0.14 has the same exit status for all of these cases.
         if (output.contains("wrong password")) {
             throw SkepException.state(
-                    "BACKUP_WRONG_PASSWORD",
+                    WRONG_PASSWORD,
                     "the password" + ofTarget() + " does not open the repository " + location,
                     ofTarget().isEmpty()
                             ? "use the password of the backup target"
                             : "create the target again with the repository's password");
         }
-        if (output.contains("unable to open config file")
-                && (output.contains("does not exist") || output.contains("config: no such file or directory"))) {
+        if (output.lacksRepository()) {
             return Optional.empty();
         }
         throw unreachable(output.reason());
@@ -147,9 +155,19 @@ public final class ResticRepository {
     private void open(String... arguments) throws InterruptedException {
         Result result = run(ROOT, OPEN_TIMEOUT, List.of(arguments));
         if (result.status() != 0) {
+            requireLockRemoval(result.output());
             throw isLocked(result)
                     ? locked(result)
                     : unreachable(result.output().reason());
+        }
+    }
+
+    private void requireLockRemoval(ResticOutput output) {
+        if (output.contains("Remove(<lock")) {
+            throw SkepException.state(
+                    "BACKUP_TARGET_UNREACHABLE",
+                    "cannot delete a lock of the repository " + location + ": " + output.removalError(),
+                    "an append-only target must permit deletions in */locks/*");
         }
     }
 
@@ -190,7 +208,8 @@ public final class ResticRepository {
         }
         if (result.status() == STATUS_INCOMPLETE && !output.onlyFilesVanished()) {
             // A restore must not select this snapshot as the newest.
-            boolean removed = run(ROOT, NO_TIMEOUT, List.of("forget", id.get())).status() == 0;
+            run(ROOT, NO_TIMEOUT, List.of("forget", id.get()));
+            boolean removed = !hasAny(List.of(id.get()));
             throw SkepException.state(
                     "BACKUP_INCOMPLETE",
                     "restic could not read a file: " + output.fileError(),
@@ -203,20 +222,26 @@ public final class ResticRepository {
                 .build();
     }
 
-    /** Applies the retention to one series. Other series may be the only backups of data that was lost. */
-    public void forget(SnapshotRetention keep, String series) throws InterruptedException {
-        forgetTagged(keep, SERIES_TAG + series);
+    /**
+     * Applies the retention to one series. Other series may be the only backups of data that was lost.
+     *
+     * @return the number of expired snapshots that the holds have kept
+     */
+    public int forget(SnapshotRetention keep, String series, List<SnapshotHold> holds) throws InterruptedException {
+        return forgetTagged(keep, SERIES_TAG + series, holds, Set.of());
     }
 
-    /** Like {@link #forget}, for the snapshots that are parts of backups of the swarm. */
-    public void forgetSwarmBackups(SnapshotRetention keep, String series) throws InterruptedException {
-        forgetTagged(keep, SWARM_SERIES_TAG + series);
+    /** Like {@link #forget}, for the states of a swarm. Also keeps the snapshots with these IDs. */
+    public void forgetSwarmBackups(SnapshotRetention keep, String series, List<SnapshotHold> holds, Set<String> keptIds)
+            throws InterruptedException {
+        forgetTagged(keep, SWARM_SERIES_TAG + series, holds, keptIds);
     }
 
-    private void forgetTagged(SnapshotRetention keep, String tag) throws InterruptedException {
+    private int forgetTagged(SnapshotRetention keep, String tag, List<SnapshotHold> holds, Set<String> keptIds)
+            throws InterruptedException {
         // By default restic also groups by path, which differs between nodes.
-        List<String> arguments =
-                new ArrayList<>(List.of("forget", "--prune", "--host", HOST, "--tag", tag, "--group-by", "host"));
+        List<String> arguments = new ArrayList<>(
+                List.of("forget", "--dry-run", "--no-lock", "--host", HOST, "--tag", tag, "--group-by", "host"));
         new TreeMap<>(Map.of(
                         "last", keep.getLast(),
                         "hourly", keep.getHourly(),
@@ -229,13 +254,46 @@ public final class ResticRepository {
                         arguments.add("--keep-" + unit + "=" + count);
                     }
                 });
-        require(arguments);
+        List<String> expired = require(arguments).expiredSnapshots();
+        List<VolumeSnapshot> all = expired.isEmpty() ? List.of() : snapshots().orElse(List.of());
+        List<String> deleted = expired.stream()
+                .map(id -> DeletionRules.findSnapshot(all, id))
+                .filter(snapshot -> !DeletionRules.isHeld(snapshot, holds) && !keptIds.contains(snapshot.getId()))
+                .map(VolumeSnapshot::getId)
+                .toList();
+        if (!deleted.isEmpty()) {
+            forgetAndPrune(deleted);
+        }
+        return expired.size() - deleted.size();
     }
 
     public void delete(List<String> ids) throws InterruptedException {
         open("unlock");
-        require(Stream.concat(Stream.of("forget", "--prune", "--"), ids.stream())
-                .toList());
+        forgetAndPrune(ids);
+    }
+
+    /** With {@code forget --prune}, restic 0.17 and 0.18 delete the data of a snapshot that they could not remove. */
+    private void forgetAndPrune(List<String> ids) throws InterruptedException {
+        Result result = run(
+                ROOT,
+                NO_TIMEOUT,
+                Stream.concat(Stream.of("forget", "--"), ids.stream()).toList());
+        if (isLocked(result)) {
+            throw locked(result);
+        }
+        if (hasAny(ids)) {
+            throw SkepException.state(
+                    "BACKUP_FAILED",
+                    "cannot delete snapshots in " + location + ": "
+                            + result.output().removalError(),
+                    "if the target is append-only, set all --keep-* rules to 0, and delete old snapshots on the storage's host");
+        }
+        require(List.of("prune"));
+    }
+
+    private boolean hasAny(List<String> ids) throws InterruptedException {
+        return snapshots().orElse(List.of()).stream()
+                .anyMatch(snapshot -> ids.stream().anyMatch(snapshot.getId()::startsWith));
     }
 
     public long restoredSize(String id) throws InterruptedException {
@@ -286,6 +344,7 @@ public final class ResticRepository {
             reader.start();
             sendPassword(process, output);
             if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS)) {
+                requireLockRemoval(output);
                 throw unreachable(("no response in " + timeout.toSeconds() + " s. " + output.reason()).strip());
             }
             reader.join(OUTPUT_TIMEOUT.toMillis());
@@ -320,7 +379,7 @@ public final class ResticRepository {
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith("RESTIC_"));
         environment.putAll(target.getVariablesMap());
-        environment.put("RESTIC_REPOSITORY", location);
+        environment.put("RESTIC_REPOSITORY", locationWithLogin());
         // If skepd is killed, the next progress message ends restic with SIGPIPE.
         environment.put("RESTIC_PROGRESS_FPS", "2");
         try {
@@ -332,6 +391,19 @@ public final class ResticRepository {
                     "install restic on that node, for example with \"apt-get install restic\"",
                     e);
         }
+    }
+
+    /** restic 0.14 reads the login of a REST server only from the URL. */
+    private String locationWithLogin() {
+        if (!location.startsWith("rest:") || !target.containsVariables("RESTIC_REST_USERNAME")) {
+            return location;
+        }
+        return location.replaceFirst(
+                "://",
+                Stream.of("RESTIC_REST_USERNAME", "RESTIC_REST_PASSWORD")
+                        .map(name -> URLEncoder.encode(target.getVariablesOrDefault(name, ""), StandardCharsets.UTF_8)
+                                .replace("+", "%20"))
+                        .collect(Collectors.joining(":", "://", "@")));
     }
 
     /** Uses standard input, because the JVM encodes environment variables in the charset of its locale. */

@@ -2,19 +2,21 @@ package org.skep.volumes.restic;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
+import org.skep.compose.reader.CredentialFile;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.volume.BackupTarget;
 
 /** Parses and validates the location, the options and the variables of a backup target. */
 public final class TargetSyntax {
 
-    private static final Pattern REPOSITORY = Pattern.compile("(/|sftp:[^-\\p{Cntrl}]|s3:[^\\p{Cntrl}])[^\\p{Cntrl}]*");
-    private static final Pattern URL_WITH_PASSWORD = Pattern.compile("^s3:[^@]*@|^sftp://[^/@]*:[^/@]*@");
+    private static final Pattern REPOSITORY =
+            Pattern.compile("(/|sftp:[^-\\p{Cntrl}]|(s3:|rest:https?://)[^\\p{Cntrl}])[^\\p{Cntrl}]*");
+    private static final Pattern URL_WITH_PASSWORD = Pattern.compile("^(s3|rest):[^@]*@|^sftp://[^/@]*:[^/@]*@");
     private static final Pattern OPTION = Pattern.compile("[a-z0-9]+\\.[a-z0-9-]+");
-    private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*=[^\\x00]*");
 
     private TargetSyntax() {}
 
@@ -22,12 +24,13 @@ public final class TargetSyntax {
         // Check this first, because the next message repeats the repository.
         if (URL_WITH_PASSWORD.matcher(target.getRepository()).find()) {
             throw invalid(
-                    "the repository must not contain credentials", "use --env-secret for S3, and an SSH key for SFTP");
+                    "the repository must not contain credentials",
+                    "use --env-secret for S3 and REST, and an SSH key for SFTP");
         }
         if (!REPOSITORY.matcher(target.getRepository()).matches()) {
             throw invalid(
                     "invalid repository \"" + ErrorValues.sanitize(target.getRepository()) + "\"",
-                    "use an absolute path, sftp:USER@HOST:PATH or s3:URL/BUCKET");
+                    "use an absolute path, sftp:USER@HOST:PATH, s3:URL/BUCKET or rest:URL");
         }
         target.getOptionsMap().forEach((key, value) -> {
             if (!OPTION.matcher(key).matches() || value.indexOf('\0') >= 0) {
@@ -50,25 +53,21 @@ public final class TargetSyntax {
         return parsed;
     }
 
-    /** @param source names the lines in error messages */
-    public static Map<String, String> variables(List<String> lines, String source) {
-        Map<String, String> variables = new HashMap<>();
-
-        for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i).strip();
-            if (line.isEmpty() || line.startsWith("#")) {
-                continue;
+    /** @param source names the env file in error messages */
+    public static Map<String, String> variables(byte[] content, String source) {
+        Map<String, String> variables = CredentialFile.read(content, source);
+        variables.forEach((name, value) -> {
+            String upperCase = name.toUpperCase(Locale.ROOT);
+            if (name.startsWith("RESTIC_PASSWORD") || name.startsWith("RESTIC_REPOSITORY")) {
+                throw invalid(source + " sets the password or repository", "use --password-secret and --repository");
             }
-            String position = "line " + (i + 1) + " of " + source;
-            if (!VARIABLE.matcher(line).matches()) {
-                throw invalid(position + " is not NAME=VALUE", "");
+            if (upperCase.matches("(AWS|RESTIC)_.*") && !variables.containsKey(upperCase)) {
+                throw invalid(source + " sets " + name + ", which restic ignores", "use the name " + upperCase);
             }
-            if (line.startsWith("RESTIC_PASSWORD") || line.startsWith("RESTIC_REPOSITORY")) {
-                throw invalid(position + " sets the password or repository", "use --password-secret and --repository");
+            if (value.indexOf('\0') >= 0) {
+                throw invalid("the value of " + name + " in " + source + " has a NUL character", "use single quotes");
             }
-            int separator = line.indexOf('=');
-            variables.put(line.substring(0, separator), line.substring(separator + 1));
-        }
+        });
         return variables;
     }
 

@@ -12,11 +12,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.service.component.ComponentConstants;
 import org.skep.api.SkepException;
 import org.skep.control.Stacks;
@@ -41,6 +43,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.access.UserRole;
 import org.skep.protocol.reach.ExecOutput;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
@@ -49,6 +52,7 @@ import org.skep.protocol.reach.VolumeVerification;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.CreateBackupTargetRequest;
 import org.skep.protocol.volume.SnapshotDeletion;
@@ -253,12 +257,7 @@ class VolumeBackupsTest {
 
     @Test
     void failedBeforeCommandPreventsSnapshot() throws InterruptedException {
-        Task.Builder task =
-                ManagerFixture.task("t1", "s1", "db", 1, TaskState.RUNNING).setNodeId("n1");
-        task.getSpecBuilder()
-                .getContainerBuilder()
-                .addMounts(Mount.newBuilder().setType(Mount.Type.VOLUME).setSource("data"));
-        manager.givenTask(task);
+        givenWriter("", TaskState.RUNNING);
         backups.backUp("data", LIVE.toBuilder().addBefore("dump").build());
 
         assertThat(awaitResult().getProblem().getMessage())
@@ -390,7 +389,8 @@ class VolumeBackupsTest {
     }
 
     @Test
-    void backupWithoutTaskForItsBeforeCommandFails() throws InterruptedException {
+    void backupWhoseWriterIsNotRunningYetFails() throws InterruptedException {
+        givenWriter("", TaskState.STARTING);
         backups.backUp("data", LIVE.toBuilder().addBefore("dump").build());
 
         assertThat(awaitResult().getProblem().getMessage()).contains("the before command cannot run");
@@ -603,6 +603,125 @@ class VolumeBackupsTest {
                                 .addSnapshotIds("a".repeat(64))
                                 .build()));
         assertThat(nodes.steps).isEmpty();
+    }
+
+    @Test
+    void savesFilesThatNoTaskCanChangeWithoutTheBeforeCommand() throws InterruptedException {
+        setPolicy(LIVE.toBuilder().addBefore("dump").build());
+        backups.backUp("data", OF_SWARM.toBuilder().addBefore("dump").build());
+
+        assertThat(awaitResult().getWarningsList()).singleElement().asString().contains("did not run");
+        assertThat(nodes.steps).containsExactly("PREPARE", "SAVE");
+    }
+
+    @Test
+    void beforeCommandOfAnUnknownUserStaysInTheVolumesStack() throws InterruptedException {
+        givenWriter("billing", TaskState.RUNNING);
+        givenStackVolume(LIVE.toBuilder().addBefore("dump"), volume -> {});
+
+        backups.backUp("data", volume().getSpec().getBackup());
+
+        assertThat(awaitResult().getProblem().getCode()).isEqualTo("FORBIDDEN");
+        assertThat(nodes.steps).containsExactly("PREPARE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"KEY=\"id\"", "KEY='id'", "KEY=id # backup user", "export KEY=id", "KEY = id", "\uFEFFKEY=id\r\n"
+            })
+    void readsCredentialsAsComposeDoes(String file) {
+        givenSecret("env", file);
+        targets.create(target("t", "/b").setEnvSecret("env").build());
+
+        assertThat(new BackupTargets(manager.store.view()).get("t").getVariablesMap())
+                .isEqualTo(Map.of("KEY", "id"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "aws_access_key_id=hunter2, AWS_ACCESS_KEY_ID",
+        "[default], section",
+        "KEY=a$hunter2, single quotes",
+        "KEY=${hunter2, single quotes",
+        "my hunter2, NAME=VALUE",
+        "KEY=\"a\"hunter2, closing quote"
+    })
+    void refusesUnclearCredentialsWithoutShowingThem(String file, String advice) {
+        givenSecret("env", file);
+
+        assertThatThrownBy(() ->
+                        targets.create(target("t", "/b").setEnvSecret("env").build()))
+                .isInstanceOfSatisfying(
+                        SkepException.class,
+                        e -> assertThat(e.line()).contains(advice).doesNotContain("hunter2"));
+    }
+
+    @Test
+    void acceptsARestServerWithoutCredentialsInItsLocation() {
+        targets.create(target("rest", "rest:http://127.0.0.1/swarm").build());
+
+        assertRefused(
+                "INVALID_ARGUMENT",
+                "must not contain credentials",
+                () -> targets.create(target("t", "rest:http://a:b@127.0.0.1/").build()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BACKUP_SETTING_BEFORE, PREPARE", "BACKUP_SETTING_MODE, PREPARE", "BACKUP_SETTING_KEEP, PREPARE+SAVE"})
+    void scheduledBackupDoesNotApplyTheSettingOfARemovedUser(BackupSetting setting, String steps)
+            throws InterruptedException {
+        VolumeBackupPolicy.Builder policy = LIVE.toBuilder().setSchedule("@hourly");
+        switch (setting) {
+            case BACKUP_SETTING_BEFORE -> policy.addBefore("dump");
+            case BACKUP_SETTING_MODE -> policy.setMode(VolumeBackupPolicy.Mode.STOP);
+            default -> policy.getKeepBuilder().setLast(1);
+        }
+        givenWriter("shop", TaskState.RUNNING);
+        givenStackVolume(policy, volume -> volume.getBackupBuilder()
+                .addUsersBuilder()
+                .setSetting(setting)
+                .setName("ci")
+                .setId("removed")
+                .setRole(UserRole.USER_ROLE_OPERATOR));
+        loops.settle();
+        loops.advance(Duration.ofHours(1));
+
+        assertThat(awaitResult().toString()).contains("who chose it, was removed");
+        assertThat(String.join("+", nodes.steps)).isEqualTo(steps);
+    }
+
+    @Test
+    void stalledRunsDoNotStopScheduledBackups() {
+        nodes.hangingStep = Action.PREPARE;
+        for (String name : List.of("one", "two", "three", "four")) {
+            Volume.Builder other = volume().toBuilder().setId(name);
+            other.getSpecBuilder().getAnnotationsBuilder().setName(name);
+            manager.store.write(tx -> tx.create(other.build()));
+            backups.backUp(name, LIVE);
+        }
+        setPolicy(LIVE.toBuilder().setSchedule("* * * * *").build());
+        loops.settle();
+        loops.advance(Duration.ofMinutes(1));
+        assertThat(volume().getBackup().getRuns(0).getState()).isEqualTo(State.QUEUED);
+
+        loops.advance(Duration.ofMinutes(2));
+        assertThat(volume().getBackup().getRuns(0).getState()).isEqualTo(State.RUNNING);
+    }
+
+    private void givenStackVolume(VolumeBackupPolicy.Builder policy, Consumer<Volume.Builder> change) {
+        Volume.Builder volume = volume().toBuilder();
+        volume.getSpecBuilder().setBackup(policy).getAnnotationsBuilder().putLabels(Stacks.LABEL, "shop");
+        change.accept(volume);
+        manager.store.write(tx -> tx.update(volume.build()));
+    }
+
+    private void givenWriter(String stack, TaskState state) {
+        Task.Builder task = ManagerFixture.task("t1", "s1", "db", 1, state).setNodeId("n1");
+        task.getServiceAnnotationsBuilder().putLabels(Stacks.LABEL, stack);
+        task.getSpecBuilder()
+                .getContainerBuilder()
+                .addMounts(Mount.newBuilder().setType(Mount.Type.VOLUME).setSource("data"));
+        manager.givenTask(task);
     }
 
     private void setRestoreMode(SwarmRestoreMode mode) {

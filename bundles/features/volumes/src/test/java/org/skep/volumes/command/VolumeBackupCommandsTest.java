@@ -80,7 +80,12 @@ class VolumeBackupCommandsTest {
         assertThat(run(new VolumeSnapshots(control), "data -q")).isEqualTo("01234567");
 
         run(new VolumeBackup(control), "data --no-schedule");
-        assertThat(control.volumes.get(0).getSpec().hasBackup()).isFalse();
+        assertThat(control.volumes.get(0).getSpec().getBackup())
+                .as("the settings that backups of the swarm use")
+                .isEqualTo(VolumeBackupPolicy.newBuilder()
+                        .setMode(VolumeBackupPolicy.Mode.STOP)
+                        .addAllBefore(policy.getBeforeList())
+                        .build());
     }
 
     @Test

@@ -94,6 +94,9 @@ class VolumeBackupHandlerTest {
         Files.createLink(data.resolve("link"), Files.writeString(data.resolve("rows"), "good"));
         VolumeBackupStepResult saved = perform(Action.SAVE);
         step.getKeepBuilder().setLast(1);
+        step.addHoldsBuilder();
+        assertThat(perform(Action.FORGET).getHeld()).isOne();
+        step.clearHolds();
         perform(Action.FORGET);
         List<VolumeSnapshot> kept = perform(Action.LIST).getSnapshotsList();
         assertThat(kept)
@@ -227,5 +230,38 @@ class VolumeBackupHandlerTest {
         assertThat(handler.handle(directories, step.setAction(Action.DOWNLOAD).build())
                         .getSnapshotId())
                 .isEqualTo("abc");
+    }
+
+    @Test
+    void doesNotPruneTheDataOfASnapshotThatRemains() throws Exception {
+        VolumeBackupHandler handler = withFakeRestic("""
+        snapshots*) echo '[{"id":"abc","time":"2026-01-01T00:00:00Z"}]';;
+        *prune*) touch "$0.pruned";;
+        forget*) echo 'unable to remove snapshot/abc from the repository';;
+        """);
+
+        BackupProblem problem = handler.handle(
+                        directories,
+                        step.setAction(Action.DELETE).addSnapshotIds("abc").build())
+                .getProblem();
+
+        assertThat(root.resolve("restic.pruned")).doesNotExist();
+        assertThat(problem.getMessage()).contains("unable to remove");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "The AWS Access Key Id you provided does not exist in our records., BACKUP_TARGET_UNREACHABLE",
+        "The specified key does not exist., ''",
+        "The specified bucket does not exist, ''"
+    })
+    void distinguishesAWrongKeyFromAMissingRepository(String message, String code) throws Exception {
+        VolumeBackupHandler handler =
+                withFakeRestic("*) echo 'Fatal: unable to open config file: Stat: " + message + "'; exit 1;;\n");
+
+        assertThat(handler.handle(directories, step.setAction(Action.LIST).build())
+                        .getProblem()
+                        .getCode())
+                .isEqualTo(code);
     }
 }

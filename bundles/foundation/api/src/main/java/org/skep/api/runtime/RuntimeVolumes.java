@@ -2,6 +2,7 @@ package org.skep.api.runtime;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -33,6 +34,11 @@ public interface RuntimeVolumes {
 
     /** Returns the names of the running containers that mount the volume, whether or not they are tasks. */
     List<String> runningUsers(String name) throws InterruptedException;
+
+    /** Returns the paths at which running containers mount volumes with generated names, by task ID. */
+    default Map<String, List<String>> anonymousMounts() throws InterruptedException {
+        return Map.of();
+    }
 
     /** Removes the volume and its data, and the stopped containers of tasks that mounted it. */
     void remove(String name) throws InterruptedException;

@@ -46,6 +46,7 @@ public enum Requirement {
     POSTGRESQL("Debian's postgresql", () -> hasPackage("postgresql")),
     PROCPS("ps, pgrep, kill and sysctl", () -> exists("ps", "pgrep", "kill", "sysctl")),
     PSYCOPG("Debian's python3-psycopg2", () -> hasPackage("python3-psycopg2")),
+    RCLONE("rclone", "1.53", "version"),
     REGISTRY("docker-registry", "2.8", "--version"),
     RESTIC("restic", "0.14", "version"),
     RSYNC("rsync", "3.1.3", "--version"),

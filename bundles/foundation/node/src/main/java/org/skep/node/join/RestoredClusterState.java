@@ -19,6 +19,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.volume.PendingRestore;
+import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
@@ -67,7 +68,11 @@ public record RestoredClusterState(NodeRecord self, String hostname, Backup back
                 .filter(resource -> !PluginResources.isEvents(resource))
                 .forEach(objects::add);
         // Drop any upgrade in progress, because the backup does not contain the upgrade's files.
-        objects.add(backup.cluster().toBuilder().clearUpgrade().build());
+        objects.add(backup.cluster().toBuilder()
+                .clearUpgrade()
+                // The restored retention must not delete the backups that the swarm has saved since.
+                .addSnapshotHolds(SnapshotHold.newBuilder().setStart(Times.timestamp(backup.madeAt())))
+                .build());
         return objects;
     }
 

@@ -2,6 +2,7 @@ package org.skep.compose.variable;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.skep.api.file.TextException;
 import org.skep.api.file.TextLines;
@@ -30,6 +31,9 @@ public final class EnvFileParser {
     private final boolean raw;
     private final ProblemCollector problems;
     private final Map<String, String> variables = new LinkedHashMap<>();
+    /** Whether the file has credentials. Messages then omit its text, and each line must have one clear value. */
+    private boolean credentials;
+
     private int index;
     /** The index up to which lines have been counted. */
     private int countedUpTo;
@@ -56,9 +60,18 @@ public final class EnvFileParser {
      */
     public static Map<String, String> read(
             Origin origin, byte[] content, boolean raw, Map<String, String> earlier, ProblemCollector problems) {
+        return read(origin, content, raw, problems, parser -> parser.variables.putAll(earlier));
+    }
+
+    public static Map<String, String> readCredentials(Origin origin, byte[] content, ProblemCollector problems) {
+        return read(origin, content, /* raw= */ false, problems, parser -> parser.credentials = true);
+    }
+
+    private static Map<String, String> read(
+            Origin origin, byte[] content, boolean raw, ProblemCollector problems, Consumer<EnvFileParser> setUp) {
         try {
             EnvFileParser parser = new EnvFileParser(origin, String.join("\n", TextLines.of(content)), raw, problems);
-            parser.variables.putAll(earlier);
+            setUp.accept(parser);
             parser.read();
             return parser.variables;
         } catch (TextException e) {
@@ -89,7 +102,11 @@ public final class EnvFileParser {
         boolean nameOnly = end == text.length() || text.charAt(end) == '\n';
         String name = text.substring(index, end).strip().replaceFirst("^export\\s+", "");
         index = nameOnly ? end : end + 1;
-        if (name.isEmpty() || name.chars().anyMatch(c -> Character.isWhitespace(c) || Character.isISOControl(c))) {
+        if (credentials && (nameOnly || !name.matches("[A-Za-z_][A-Za-z0-9_]*"))) {
+            problems.error(position, name.startsWith("[") ? "remove the section header" : "use NAME=VALUE lines");
+            readRestOfLine();
+        } else if (name.isEmpty()
+                || name.chars().anyMatch(c -> Character.isWhitespace(c) || Character.isISOControl(c))) {
             problems.error(
                     position, ProblemCollector.quote(name) + " is not a valid variable name: use NAME=VALUE lines");
             readRestOfLine();
@@ -195,10 +212,14 @@ public final class EnvFileParser {
 
     private String expand(String value, Position position) {
         String expanded = "";
+        ProblemCollector details = credentials ? new ProblemCollector() : problems;
         try {
-            expanded = Interpolation.expand(value, new WarningVariableSource(this::lookUp, position, problems));
+            expanded = Interpolation.expand(value, new WarningVariableSource(this::lookUp, position, details));
         } catch (BadTemplateException e) {
-            problems.error(position, ProblemCollector.quote(value) + ": " + e.getMessage());
+            details.error(position, ProblemCollector.quote(value) + ": " + e.getMessage());
+        }
+        if (credentials && !details.entries().isEmpty()) {
+            problems.error(position, "put a value that contains $ in single quotes");
         }
         // Stop parsing the file once the limit is exceeded.
         if (substitutedLength > Interpolation.MAX_LENGTH) {

@@ -285,6 +285,11 @@ public record HostAccessPolicy(View view, StackScope scope) {
         return startsTasksOfJob ? Optional.of("running or scaling") : Optional.empty();
     }
 
+    /** Returns whether {@link #checkVolumeUse} requires host access. */
+    public boolean isPrivilegedVolume(String name) {
+        return findPrivilegedUser(List.of(VolumeNamePattern.exactly(name))).isPresent();
+    }
+
     /** Checks that the caller may read or change the volume's data and settings. The volume need not exist. */
     public void checkVolumeUse(Principal caller, String name) {
         findPrivilegedUser(List.of(VolumeNamePattern.exactly(name)))

@@ -28,12 +28,11 @@ import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.service.UpdateHoldWriter;
 import org.skep.control.server.validation.ServiceValidator;
-import org.skep.control.server.volume.BackupPolicyValidator;
+import org.skep.control.server.volume.BackupSettingsWriter;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ContentVersion;
-import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Ids;
 import org.skep.protocol.ImageName;
@@ -50,7 +49,6 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.RelocatePolicy;
-import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 
@@ -157,61 +155,37 @@ public final class StackDeployment {
             return;
         }
         Volume volume = deployed.get();
-        VolumeSpec.Builder spec = volume.getSpec().toBuilder();
-
-        // Settings that are already in effect must not fail a deploy, even if their target was removed.
-        boolean inEffect =
-                !changes.contains(change(Action.CREATE, "volume", name).build())
-                        && spec.hasBackup()
-                        && spec.getBackup().equals(declared.getBackup());
-        if (declared.hasBackup() && !inEffect) {
-            StackErrors.withObjectName(name, () -> {
-                BackupPolicyValidator.checkStored(tx, volume, declared.getBackup());
-                return spec.setBackup(backupSettings(spec.getBackup(), declared.getBackup(), rollback));
-            });
-        }
+        Volume.Builder changed = StackErrors.withObjectName(
+                name, () -> new BackupSettingsWriter(tx).deploy(volume, declared, isCreated(volume), rollback))
+                .toBuilder();
         if (declared.getRelocate() != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED) {
-            spec.setRelocate(declared.getRelocate());
+            changed.getSpecBuilder().setRelocate(declared.getRelocate());
         }
-        updateVolume(volume, spec.build());
+        updateVolume(volume, changed.build());
     }
 
     /** Deploys a volume from a backup of the swarm, with its backup settings. */
     public void restoreVolume(Volume requested) {
         deployVolume(requested);
         Volume volume = tx.volumes().named(Names.of(requested)).orElseThrow();
-        if (requested.getSpec().hasBackup()) {
-            VolumeSpec spec = volume.getSpec();
-            updateVolume(
-                    volume,
-                    spec.toBuilder()
-                            .setBackup(backupSettings(
-                                    spec.getBackup(), requested.getSpec().getBackup(), /* rollback= */ true))
-                            .build());
-        }
+        updateVolume(
+                volume,
+                new BackupSettingsWriter(tx)
+                        .deploy(volume, requested.getSpec(), isCreated(volume), /* rollback= */ true));
     }
 
-    /** Settings without a target are for backups of the swarm, and must not end the volume's own backups. */
-    private static VolumeBackupPolicy backupSettings(
-            VolumeBackupPolicy stored, VolumeBackupPolicy requested, boolean rollback) {
-        if (requested.getTarget().isEmpty()) {
-            return stored.toBuilder()
-                    .clearMode()
-                    .clearBefore()
-                    .clearTimeout()
-                    .clearExclude()
-                    .clearVerify()
-                    .mergeFrom(requested)
-                    .build();
-        }
-        return rollback ? DeletionRules.keepingRetention(stored, requested) : requested;
+    private boolean isCreated(Volume volume) {
+        return changes.contains(
+                change(Action.CREATE, "volume", Names.of(volume)).build());
     }
 
-    private void updateVolume(Volume volume, VolumeSpec spec) {
+    private void updateVolume(Volume volume, Volume changed) {
         String name = Names.of(volume);
         StackChange unchanged = change(Action.NONE, "volume", name).build();
-        if (!spec.equals(volume.getSpec())) {
-            tx.update(volume.toBuilder().setSpec(spec).build());
+        if (!changed.equals(volume)) {
+            tx.update(changed);
+        }
+        if (!changed.getSpec().equals(volume.getSpec())) {
             changes.replaceAll(recorded -> recorded.equals(unchanged)
                     ? change(Action.UPDATE, "volume", name).build()
                     : recorded);

@@ -10,6 +10,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.skep.api.SkepException;
+import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.runtime.RuntimeVolumes;
 import org.skep.runtime.docker.client.EngineErrors;
@@ -119,6 +121,22 @@ public record EngineVolumes(EngineGateway engine, Function<Callable<List<String>
         return containers(name, false).stream()
                 .map(container -> String.join(" ", container.getNames()).replace("/", ""))
                 .toList();
+    }
+
+    @Override
+    public Map<String, List<String>> anonymousMounts() throws InterruptedException {
+        Map<String, List<String>> paths = new HashMap<>();
+        for (JsonNode container :
+                call("list the containers", client -> engine.raw().get("/containers/json", Map.of()))) {
+            String taskId = container.path("Labels").path(ContainerLabels.TASK).asText();
+            for (JsonNode mount : container.path("Mounts")) {
+                if (!taskId.isEmpty() && mount.path("Name").asText().matches("[0-9a-f]{64}")) {
+                    paths.computeIfAbsent(taskId, id -> new ArrayList<>())
+                            .add(mount.path("Destination").asText());
+                }
+            }
+        }
+        return paths;
     }
 
     private List<Container> containers(String volume, boolean includeStopped) throws InterruptedException {

@@ -1,0 +1,210 @@
+package org.skep.control.server.volume;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.command.StackScope;
+import org.skep.control.access.Permission;
+import org.skep.control.access.UserRules;
+import org.skep.control.server.FeatureLevelCheck;
+import org.skep.control.server.ManagerStore;
+import org.skep.control.server.authz.CallAuthorization;
+import org.skep.protocol.DeletionRules;
+import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.access.SwarmUser;
+import org.skep.protocol.volume.BackupSetting;
+import org.skep.protocol.volume.BackupSettingUser;
+import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.store.View;
+
+/** Changes the backup settings of volumes, and records the calling user for {@link BackupRights}. */
+public final class BackupSettingsWriter {
+
+    private static final List<BackupSetting> SETTINGS =
+            List.copyOf(EnumSet.complementOf(EnumSet.of(BackupSetting.UNRECOGNIZED)));
+
+    private final View view;
+    private final StackScope scope;
+    /** Empty for the daemon. */
+    private final Optional<BackupSettingUser> caller;
+
+    public BackupSettingsWriter(View view) {
+        this.view = view;
+        this.scope = ManagerStore.callerScope(view);
+        this.caller = CallAuthorization.current().map(call -> BackupSettingUser.newBuilder()
+                .setName(call.caller().getUser())
+                .setId(view.cluster()
+                        .filter(cluster -> call.caller().getSwarmUser())
+                        .flatMap(cluster -> UserRules.find(
+                                cluster.getAccess(), call.caller().getUser()))
+                        .map(SwarmUser::getId)
+                        .orElse(""))
+                .setRole(UserRules.stored(call.check(view).role().get()))
+                .build());
+    }
+
+    /** Returns the volume with the settings of a command. An admin's retention also applies to existing snapshots. */
+    public Volume save(Volume volume, VolumeBackupPolicy policy, List<BackupSetting> named) {
+        RetentionGuard guard = new RetentionGuard(write(volume, policy, named::contains, Optional.empty()));
+        if (!mayDeleteSnapshots()) {
+            return guard.volume();
+        }
+        return named.contains(BackupSetting.BACKUP_SETTING_KEEP)
+                ? guard.confirm(policy)
+                : guard.confirmSchedule(policy);
+    }
+
+    /**
+     * Returns the volume with the settings that a stack declares.
+     *
+     * @param created whether this deploy has created the volume
+     * @param rollback whether the settings come from an earlier revision or from a backup
+     */
+    public Volume deploy(Volume deployed, VolumeSpec spec, boolean created, boolean rollback) {
+        if (!spec.hasBackup()) {
+            return deployed;
+        }
+        VolumeBackupPolicy declared = spec.getBackup();
+        Volume volume = created
+                ? withPolicy(deployed, VolumeBackupPolicy.getDefaultInstance()).build()
+                : deployed;
+        VolumeBackupPolicy stored = volume.getSpec().getBackup();
+        // A removed target must fail neither a rollback nor a deploy of the settings that are in effect.
+        if (!rollback && !declared.equals(stored)) {
+            BackupPolicyValidator.checkStored(view, volume, declared);
+        }
+        // Settings without a target are for backups of the swarm, and must not end the volume's own backups.
+        VolumeBackupPolicy merged = declared.getTarget().isEmpty()
+                ? stored.toBuilder()
+                        .clearMode()
+                        .clearBefore()
+                        .clearTimeout()
+                        .clearExclude()
+                        .clearVerify()
+                        .mergeFrom(declared)
+                        .build()
+                : declared;
+        VolumeBackupPolicy policy = rollback ? DeletionRules.keepingRetention(stored, merged) : merged;
+        Optional<String> refused = scope.isLimited() && !created ? findWeakening(stored, policy) : Optional.empty();
+        if (rollback) {
+            // Another user may have written the earlier commands, which must not get the rights of an admin.
+            return refused.isPresent()
+                    ? volume
+                    : write(volume, policy, setting -> false, caller.filter(user -> scope.isLimited()));
+        }
+        if (refused.isPresent()) {
+            throw SkepException.user(
+                    ErrorCodes.FORBIDDEN,
+                    "a user who is limited to stacks cannot " + refused.get(),
+                    "remove x-skep.backup from the file to keep the stored settings, or ask an admin to change them");
+        }
+        BackupRights rights = new BackupRights(view, volume);
+        // A user who adds a schedule causes all of its work.
+        boolean takesOver = !scope.isLimited() || !policy.getSchedule().equals(stored.getSchedule());
+        return write(
+                volume,
+                policy,
+                setting -> takesOver
+                        || rights.userOf(setting)
+                                .filter(user -> !rights.mayChangeVolume(user))
+                                .isPresent(),
+                caller);
+    }
+
+    /** Returns the users of one backup, whose settings may differ from the stored settings. */
+    public List<BackupSettingUser> usersOfRun(Volume volume, VolumeBackupPolicy policy, List<BackupSetting> named) {
+        return users(volume, policy, named::contains, Optional.empty());
+    }
+
+    public boolean mayDeleteSnapshots() {
+        return caller.map(user -> Permission.MANAGE_SWARM.isGrantedTo(UserRules.role(user.getRole())))
+                .orElse(true);
+    }
+
+    private static Optional<String> findWeakening(VolumeBackupPolicy stored, VolumeBackupPolicy next) {
+        boolean hasRules = !stored.getSchedule().isEmpty() || !DeletionRules.keepsAll(stored);
+        if (next.getExclude() && !stored.getExclude()) {
+            return Optional.of("exclude an existing volume from the backups of the swarm");
+        }
+        if (hasRules
+                && !(next.getTarget().equals(stored.getTarget())
+                        && next.getSchedule().equals(stored.getSchedule()))) {
+            return Optional.of("change the target or the schedule of a volume's backups");
+        }
+        if (hasRules && DeletionRules.shortens(stored, next)) {
+            return Optional.of("shorten the retention of a volume's backups");
+        }
+        return SETTINGS.stream()
+                .filter(setting ->
+                        setting != BackupSetting.BACKUP_SETTING_KEEP && isSet(setting, stored) && !isSet(setting, next))
+                .findFirst()
+                .map(setting -> "remove the mode stop or a command from a volume's backups");
+    }
+
+    private Volume write(
+            Volume volume,
+            VolumeBackupPolicy policy,
+            Predicate<BackupSetting> named,
+            Optional<BackupSettingUser> user) {
+        Volume.Builder changed = policy.equals(volume.getSpec().getBackup())
+                ? volume.toBuilder()
+                : withPolicy(new RetentionGuard(volume).beforeChange(), policy);
+        changed.getBackupBuilder().clearUsers();
+        // An older leader would change a setting and keep its user.
+        if (new FeatureLevelCheck(view).supports(FeatureLevel.SAFETY_RULES)) {
+            changed.getBackupBuilder().addAllUsers(users(volume, policy, named, user));
+        }
+        return changed.build();
+    }
+
+    /**
+     * A named setting gets the caller as its user, and an unchanged setting keeps its user.
+     *
+     * @param user the user of the other settings; empty for a command, which only repeats values that it has read
+     */
+    private List<BackupSettingUser> users(
+            Volume volume,
+            VolumeBackupPolicy policy,
+            Predicate<BackupSetting> named,
+            Optional<BackupSettingUser> user) {
+        List<BackupSettingUser> users = new ArrayList<>();
+        for (BackupSetting setting : SETTINGS) {
+            if (!named.test(setting)
+                    && value(setting, policy)
+                            .equals(value(setting, volume.getSpec().getBackup()))) {
+                new BackupRights(view, volume).userOf(setting).ifPresent(users::add);
+            } else if (isSet(setting, policy)) {
+                (named.test(setting) ? caller : user)
+                        .ifPresent(present -> users.add(
+                                present.toBuilder().setSetting(setting).build()));
+            }
+        }
+        return users;
+    }
+
+    private static Volume.Builder withPolicy(Volume volume, VolumeBackupPolicy policy) {
+        VolumeSpec.Builder spec = volume.getSpec().toBuilder().clearBackup();
+        return volume.toBuilder()
+                .setSpec(policy.equals(VolumeBackupPolicy.getDefaultInstance()) ? spec : spec.setBackup(policy));
+    }
+
+    private static boolean isSet(BackupSetting setting, VolumeBackupPolicy policy) {
+        return !value(setting, policy).equals(value(setting, VolumeBackupPolicy.getDefaultInstance()));
+    }
+
+    private static Object value(BackupSetting setting, VolumeBackupPolicy policy) {
+        return switch (setting) {
+            case BACKUP_SETTING_BEFORE -> policy.getBeforeList();
+            case BACKUP_SETTING_VERIFY -> policy.getVerifyList();
+            case BACKUP_SETTING_MODE -> policy.getMode();
+            case BACKUP_SETTING_KEEP -> policy.getKeep();
+            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown backup setting");
+        };
+    }
+}
