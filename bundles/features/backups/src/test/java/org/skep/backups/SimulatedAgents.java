@@ -1,14 +1,15 @@
 package org.skep.backups;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.skep.api.swarm.NodeQueries;
@@ -16,6 +17,7 @@ import org.skep.api.swarm.NodeQuery;
 import org.skep.api.swarm.NodeQueryHandler;
 import org.skep.backups.node.NodeDisk;
 import org.skep.protocol.ContainerSpec;
+import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Task;
@@ -27,9 +29,11 @@ import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.protocol.volume.SnapshotHold;
 import org.skep.protocol.volume.VolumeBackupStep;
 import org.skep.protocol.volume.VolumeBackupStepResult;
 import org.skep.protocol.volume.VolumeData;
+import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.volume.VolumeUse;
@@ -43,7 +47,11 @@ public final class SimulatedAgents implements NodeRequestBroker {
 
     private record Copy(String nodeId, String volume) {}
 
-    record Snapshot(String id, String volume, String content) {}
+    public record Snapshot(VolumeSnapshot listed, String volume, String content) {
+        public String id() {
+            return listed.getId();
+        }
+    }
 
     public final AtomicInteger downloads = new AtomicInteger();
     public volatile boolean failDownloads;
@@ -53,7 +61,9 @@ public final class SimulatedAgents implements NodeRequestBroker {
 
     public long freeBytes = 1_000_000;
 
-    final List<Snapshot> snapshots = new ArrayList<>();
+    public final List<Snapshot> snapshots = new CopyOnWriteArrayList<>();
+
+    private volatile Instant time = Instant.EPOCH;
     private final Map<Copy, String> disks = new ConcurrentHashMap<>();
     private final Map<String, String> dataAtStart = new HashMap<>();
 
@@ -70,14 +80,32 @@ public final class SimulatedAgents implements NodeRequestBroker {
     }
 
     /** Returns the ID of the new snapshot. */
-    String save(String nodeId, String volume) {
-        String id = "%08x".formatted(snapshots.size()).repeat(8);
-        snapshots.add(new Snapshot(id, volume, read(nodeId, volume)));
+    String save(String nodeId, String volume, String swarmBackupId) {
+        String id = UUID.randomUUID().toString().replace("-", "").repeat(2);
+        VolumeSnapshot.Builder listed = VolumeSnapshot.newBuilder().setId(id).setTime(Times.timestamp(time));
+        if (!swarmBackupId.isEmpty()) {
+            listed.addSwarmBackupIds(swarmBackupId);
+        }
+        snapshots.add(new Snapshot(listed.build(), volume, read(nodeId, volume)));
         return id;
+    }
+
+    /** Returns the IDs that {@code --keep-last} expires. */
+    public static List<String> expired(List<VolumeSnapshot> oldestFirst, int keepLast, List<SnapshotHold> holds) {
+        return oldestFirst.stream()
+                .limit(Math.max(0, oldestFirst.size() - keepLast))
+                .filter(snapshot -> !DeletionRules.isHeld(snapshot, holds))
+                .map(VolumeSnapshot::getId)
+                .toList();
+    }
+
+    private void delete(List<String> ids) {
+        snapshots.removeIf(snapshot -> ids.contains(snapshot.id()));
     }
 
     /** Brings the assigned tasks to their desired states. */
     void runTasks(Transaction tx, Instant now) {
+        time = now;
         for (Task task : tx.tasks().all().stream().filter(VolumeUse::isLive).toList()) {
             TaskState state = nextState(task);
             if (state != task.getStatus().getState()) {
@@ -142,7 +170,7 @@ public final class SimulatedAgents implements NodeRequestBroker {
             case VOLUME_QUERY ->
                 request.getVolumeQuery().getNamesList().forEach(volume -> response.getVolumeReportBuilder()
                         .putVolumes(volume, describe(nodeId, volume)));
-            case VOLUME_BACKUP -> response.setVolumeBackup(restoreStep(nodeId, request.getVolumeBackup()));
+            case VOLUME_BACKUP -> response.setVolumeBackup(backupStep(nodeId, request.getVolumeBackup()));
             default -> throw new AssertionError("unexpected request " + request);
         }
         responses.take(response.build());
@@ -155,14 +183,13 @@ public final class SimulatedAgents implements NodeRequestBroker {
         return VolumeData.newBuilder().setExists(exists).setHasContent(exists).build();
     }
 
-    private VolumeBackupStepResult restoreStep(String nodeId, VolumeBackupStep step) {
+    private VolumeBackupStepResult backupStep(String nodeId, VolumeBackupStep step) {
         VolumeBackupStepResult.Builder result =
                 VolumeBackupStepResult.newBuilder().setSnapshotId(step.getSnapshot());
         Stream<Snapshot> repository =
                 snapshots.stream().filter(saved -> saved.volume().equals(step.getSourceVolume()));
         switch (step.getAction()) {
-            case LIST ->
-                repository.forEach(saved -> result.addSnapshotsBuilder().setId(saved.id()));
+            case LIST -> repository.forEach(saved -> result.addSnapshots(saved.listed()));
             case DOWNLOAD -> {
                 downloads.incrementAndGet();
                 if (failDownloads) {
@@ -173,7 +200,17 @@ public final class SimulatedAgents implements NodeRequestBroker {
                 repository
                         .filter(saved -> saved.id().equals(step.getSnapshot()))
                         .forEach(saved -> write(nodeId, step.getVolume(), saved.content()));
-            case CLEAN_UP -> {}
+            case SAVE -> result.setSnapshotId(save(nodeId, step.getVolume(), step.getSwarmBackupId()));
+            case FORGET ->
+                delete(expired(
+                        repository
+                                .map(Snapshot::listed)
+                                .filter(listed -> listed.getSwarmBackupIdsCount() == 0)
+                                .toList(),
+                        step.getKeep().getLast(),
+                        step.getHoldsList()));
+            case DELETE -> delete(step.getSnapshotIdsList());
+            case PREPARE, CLEAN_UP -> {}
             default -> throw new AssertionError("unexpected step " + step.getAction());
         }
         return result.build();

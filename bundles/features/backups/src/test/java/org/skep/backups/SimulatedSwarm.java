@@ -136,6 +136,7 @@ public final class SimulatedSwarm implements AutoCloseable {
     private SimulatedSwarm(Instant start, List<Message> objects) {
         loops.stall(Duration.between(now(), start));
         store.write(tx -> objects.forEach(tx::create));
+        fixture.methods().bindProvider(volumeBackups);
         fixture.becomeLeader();
         fixture.broker(agents);
         context.watches().setStore(Optional.of(store));
@@ -158,7 +159,7 @@ public final class SimulatedSwarm implements AutoCloseable {
     public BackupContent backUp() throws InterruptedException {
         for (Volume volume : new DataInventory(view()).included()) {
             String name = Names.of(volume);
-            String snapshot = agents.save(VolumeLocations.current(volume).get(0).getNodeId(), name);
+            String snapshot = agents.save(VolumeLocations.current(volume).get(0).getNodeId(), name, "run");
             SavedVolume saved = new SavedVolume(TARGET, volume.getId(), name, "run", snapshot, "", now(), 100);
             plugin.update(tx -> tx.put(SavedVolume.TYPE, saved.key(), saved));
         }
@@ -168,7 +169,11 @@ public final class SimulatedSwarm implements AutoCloseable {
 
     /** Backs up and closes this swarm. Returns the swarm that {@code swarm restore} creates, without any node. */
     public SimulatedSwarm rebuild(int minNodes, boolean rehearsal) throws InterruptedException {
-        Backup state = new RestoredState(new UnfinishedUpdates(backUp()).rollBack())
+        return rebuild(backUp(), minNodes, rehearsal);
+    }
+
+    public SimulatedSwarm rebuild(BackupContent backup, int minNodes, boolean rehearsal) {
+        Backup state = new RestoredState(new UnfinishedUpdates(backup).rollBack())
                 .forNewHosts(StoredBackupTarget.getDefaultInstance(), "manager", minNodes, rehearsal, now());
         close();
         NodeRecord self = NodeRecord.creating(
@@ -238,7 +243,7 @@ public final class SimulatedSwarm implements AutoCloseable {
         Node.Builder node = Node.newBuilder().setId(Ids.random());
         node.getSpecBuilder().setMembership(NodeSpec.Membership.ACCEPTED);
         node.getStatusBuilder().setState(NodeStatus.State.READY);
-        node.getDescriptionBuilder().setHostname(hostname).setFeatureLevel(FeatureLevel.KNOWN);
+        node.getDescriptionBuilder().setHostname(hostname).setGivesFiles(true).setFeatureLevel(FeatureLevel.KNOWN);
         store.write(tx -> tx.create(node.build()));
         settle();
         return node.getId();
@@ -284,18 +289,18 @@ public final class SimulatedSwarm implements AutoCloseable {
             loops.advance(Duration.ofSeconds(1));
             store.write(tx -> agents.runTasks(tx, now()));
             if (!holdRestores && !queuedRestores().isEmpty()) {
-                runRestores();
+                runVolumeOperations();
             }
         }
     }
 
-    /** Each restore has its own thread. The clock stands still until these threads have ended. */
-    private void runRestores() throws InterruptedException {
+    /** Each due backup or restore has its own thread. The clock stands still until these threads have ended. */
+    public void runVolumeOperations() throws InterruptedException {
         BackupReconciler reconciler = new BackupReconciler(store, loops, agents);
         reconciler.start();
         loops.settle();
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
-            if (thread.getName().startsWith("skep-volume-restore-")) {
+            if (thread.getName().startsWith("skep-volume-")) {
                 thread.join();
             }
         }

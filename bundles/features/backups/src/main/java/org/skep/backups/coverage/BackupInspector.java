@@ -22,6 +22,7 @@ import org.skep.backups.repository.Target;
 import org.skep.backups.state.SavedState;
 import org.skep.backups.state.SavedVolume;
 import org.skep.control.Control;
+import org.skep.control.access.Principal;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.control.server.volume.RetentionGuard;
 import org.skep.protocol.DeletionRules;
@@ -45,7 +46,7 @@ public final class BackupInspector {
 
     @Activate
     public BackupInspector(@Reference NodeDisk disk, @Reference Control control, @Reference NodeQueries queries) {
-        this(disk::target, control, queries);
+        this(disk::target, control.withDefault(Principal.DAEMON), queries);
     }
 
     public BackupInspector(Function<StoredBackupTarget, Target> targets, Control control, NodeQueries queries) {

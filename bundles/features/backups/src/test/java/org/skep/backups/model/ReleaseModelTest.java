@@ -3,6 +3,7 @@ package org.skep.backups.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks the rules for releases and backups against random sequences of commands and faults. A failure prints its seed
@@ -19,6 +21,9 @@ import org.junit.jupiter.api.Test;
  */
 class ReleaseModelTest {
     private static final int STEPS = 25;
+
+    @TempDir
+    Path stateDir;
 
     private final Set<String> accepted = new HashSet<>();
 
@@ -51,7 +56,10 @@ class ReleaseModelTest {
                         "update content",
                         "secret rm",
                         "replace script",
-                        "stack restore");
+                        "stack restore",
+                        "swarm restore",
+                        "deploy retention",
+                        "roll back retention");
     }
 
     private String shrink(List<Long> steps, String failure) throws IOException, InterruptedException {
@@ -72,7 +80,7 @@ class ReleaseModelTest {
     /** Returns the steps and the error of a sequence that fails. */
     private Optional<String> run(List<Long> steps) throws IOException, InterruptedException {
         List<String> log = new ArrayList<>();
-        try (Sequence sequence = new Sequence(log, accepted)) {
+        try (Sequence sequence = new Sequence(log, accepted, stateDir)) {
             sequence.run(steps);
             return Optional.empty();
         } catch (AssertionError e) {

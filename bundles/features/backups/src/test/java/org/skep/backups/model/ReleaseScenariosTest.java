@@ -74,7 +74,7 @@ class ReleaseScenariosTest {
     }
 
     private void rollBack() throws InterruptedException {
-        shop.rollBackStack(ADMIN);
+        shop.rollBackStack(ADMIN, STACK);
         shop.swarm.settle();
     }
 
@@ -283,10 +283,10 @@ class ReleaseScenariosTest {
         shop.swarm.deploy(other);
         assertThat(source.list(new ListOptions()).stacks()).isEmpty();
 
-        assertRefused("ROUTE_TAKEN", "service other", () -> shop.restoreStack(ADMIN, backup));
+        assertRefused("ROUTE_TAKEN", "service other", () -> shop.restoreStack(ADMIN, STACK, backup));
 
         shop.swarm.services.remove("other");
-        shop.restoreStack(ADMIN, backup);
+        shop.restoreStack(ADMIN, STACK, backup);
         shop.swarm.settle();
         assertThat(source.list(new ListOptions()).columns().stream()
                         .map(column -> String.valueOf(column.value().apply(STACK))))

@@ -3,6 +3,7 @@ package org.skep.backups.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.SplittableRandom;
 import org.skep.api.SkepException;
 import org.skep.api.command.ListOptions;
 import org.skep.api.stack.StackSource;
-import org.skep.backups.repository.BackupContent;
 import org.skep.control.LeaderStub;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.control.status.DeploymentStatus;
@@ -37,8 +37,6 @@ import org.skep.store.View;
 final class Sequence implements AutoCloseable {
     private static final List<String> MANUAL_SECRETS = List.of("shop_users", "shop_team", "shop_token");
 
-    private record Saved(BackupContent content, Facts serving) {}
-
     private final List<String> log;
     private final Set<String> accepted;
     private final ReleaseModel model = new ReleaseModel();
@@ -47,7 +45,7 @@ final class Sequence implements AutoCloseable {
     private final GitStackSource source = new GitStackSource(shop.git, repository, repository);
     private final Invariants invariants = new Invariants(shop, model);
     private final List<Facts> deployed = new ArrayList<>();
-    private final List<Saved> backups = new ArrayList<>();
+    private final BackupSteps data;
 
     private SplittableRandom random;
     private int number;
@@ -60,12 +58,14 @@ final class Sequence implements AutoCloseable {
 
     private Optional<ReleaseModel.Result> deployResult = Optional.empty();
 
-    Sequence(List<String> log, Set<String> accepted) throws IOException, InterruptedException {
+    Sequence(List<String> log, Set<String> accepted, Path stateDir) throws IOException, InterruptedException {
+        this.data = new BackupSteps(shop, stateDir);
         this.log = log;
         this.accepted = accepted;
     }
 
-    void run(List<Long> steps) throws InterruptedException {
+    void run(List<Long> steps) throws IOException, InterruptedException {
+        data.deploy(Shop.ADMIN, 3);
         createSecrets();
         deploy(
                 withContents(
@@ -87,6 +87,13 @@ final class Sequence implements AutoCloseable {
             act();
             settle();
         }
+        Optional<BackupSteps.Saved> oldest =
+                data.backups.stream().filter(data::isComplete).findFirst();
+        if (oldest.isPresent()) {
+            log.add("swarm restore " + oldest.get().id());
+            data.restoreSwarm(oldest.get());
+            accepted.add("swarm restore");
+        }
     }
 
     private void settle() throws InterruptedException {
@@ -99,10 +106,11 @@ final class Sequence implements AutoCloseable {
             accepted.add("automatic rollback");
         }
         invariants.check();
+        data.check();
     }
 
-    private void act() throws InterruptedException {
-        switch (random.nextInt(24)) {
+    private void act() throws IOException, InterruptedException {
+        switch (random.nextInt(30)) {
             case 0, 1, 2, 3, 4, 5 -> deployAndWait();
             case 6, 7 -> commit();
             case 8, 9 -> promote();
@@ -113,7 +121,7 @@ final class Sequence implements AutoCloseable {
                                 "stack rollback",
                                 "",
                                 target.isEmpty() || isForbidden(user, target.get()),
-                                () -> shop.rollBackStack(user))
+                                () -> shop.rollBackStack(user, ShopFiles.STACK))
                         && (!target.orElseThrow().equals(model.serving)
                                 || !shop.history().equals(history))) {
                     model.rollBack(target.orElseThrow());
@@ -137,13 +145,15 @@ final class Sequence implements AutoCloseable {
             case 15 -> addPassword(pick(List.of(Key.AUTH, Key.ADMIN_AUTH)));
             case 16 -> updateContent(ContentMethods.SECRETS, Key.SECRET, Key.TASK_SECRET);
             case 17 -> updateContent(ContentMethods.CONFIGS, Key.CONFIG, Key.TASK_CONFIG);
-            case 18 -> tryToDamage();
+            case 18, 27 -> tryToDamage();
             case 19 -> addOrRemoveService();
-            case 20 -> {
-                log.add("swarm backup " + backups.size());
-                backups.add(new Saved(shop.swarm.backUp(), model.serving));
+            case 20, 21 -> {
+                int keep = random.nextInt(4);
+                log.add("swarm backup --keep-last " + keep);
+                data.backUp(model.serving, keep);
             }
-            case 21 -> restore();
+            case 22, 23 -> useBackup();
+            case 24, 25, 26 -> changeRetention();
             default -> disturb();
         }
     }
@@ -374,18 +384,42 @@ final class Sequence implements AutoCloseable {
         }
     }
 
-    private void restore() {
-        if (!backups.isEmpty()) {
-            int index = random.nextInt(backups.size());
-            Saved backup = backups.get(index);
-            if (command(
-                    "stack restore",
-                    index,
-                    user.equals(Shop.LIMITED),
-                    () -> shop.restoreStack(user, backup.content()))) {
-                model.returnTo(backup.serving());
+    private void useBackup() throws InterruptedException {
+        if (data.backups.isEmpty()) {
+            return;
+        }
+        BackupSteps.Saved backup = pick(data.backups);
+        if (random.nextInt(3) == 0) {
+            boolean state = random.nextBoolean();
+            log.add("the target loses the " + (state ? "state" : "snapshot") + " of backup " + backup.id());
+            data.lose(backup, state);
+        } else if (command(
+                "stack restore",
+                backup.id(),
+                user.equals(Shop.LIMITED),
+                () -> shop.restoreStack(user, ShopFiles.STACK, data.open(backup)))) {
+            model.returnTo(backup.serving());
+            if (data.isComplete(backup)) {
+                shop.restoreStack(user, BackupSteps.STACK, data.open(backup));
+                settle();
+                data.checkData(backup);
             }
         }
+    }
+
+    private void changeRetention() throws InterruptedException {
+        int keep = 1 + random.nextInt(4);
+        switch (random.nextInt(4)) {
+            case 0 ->
+                command(
+                        "volume backup --keep-last",
+                        keep,
+                        user.equals(Shop.LIMITED),
+                        () -> data.setRetention(user, keep));
+            case 1 -> attempt("roll back retention", "", () -> shop.rollBackStack(user, BackupSteps.STACK));
+            default -> attempt("deploy retention", keep, () -> data.deploy(user, keep));
+        }
+        data.runSchedule();
     }
 
     private void disturb() throws InterruptedException {

@@ -20,6 +20,7 @@ import org.skep.backups.repository.BackupContent;
 import org.skep.backups.restore.RestoredState;
 import org.skep.backups.restore.UnfinishedUpdates;
 import org.skep.control.LeaderStub;
+import org.skep.control.Stacks;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.control.server.endpoint.ControlGrpcService;
@@ -89,10 +90,8 @@ final class Shop implements AutoCloseable {
         swarm.extensions.secrets().plugins().add("ingress", secrets);
         swarm.store.write(tx -> tx.create(IngressNetwork.create()));
         setLimitedRole(UserRole.USER_ROLE_OPERATOR);
-        for (String host : List.of("host1", "host2")) {
-            swarm.changeNode(
-                    swarm.join(host), node -> node.getDescriptionBuilder().setGivesFiles(true));
-        }
+        swarm.join("host1");
+        swarm.join("host2");
         startPlugins();
     }
 
@@ -134,8 +133,9 @@ final class Shop implements AutoCloseable {
     }
 
     List<StackChange> deploy(String user, StackSpec.Builder spec, boolean prune, String commit) {
+        String stack = Stacks.nameOf(spec.getServices(0).getAnnotations());
         DeployStackRequest request = DeployStackRequest.newBuilder()
-                .setStack(ShopFiles.STACK)
+                .setStack(stack)
                 .setSpec(spec)
                 .setPrune(prune)
                 .setCommit(commit)
@@ -144,21 +144,21 @@ final class Shop implements AutoCloseable {
         return as(user).list(leader -> leader.deployStack(request), StackChangeList::getChangesList);
     }
 
-    void rollBackStack(String user) {
+    void rollBackStack(String user, String stack) {
         RollbackStackRequest request = RollbackStackRequest.newBuilder()
-                .setStack(ShopFiles.STACK)
+                .setStack(stack)
                 .setBy(by(user))
                 .build();
         as(user).list(leader -> leader.rollbackStack(request), StackChangeList::getChangesList);
     }
 
-    void restoreStack(String user, BackupContent backup) {
+    void restoreStack(String user, String stack, BackupContent backup) {
         Backup objects = new RestoredState(new UnfinishedUpdates(backup).rollBack())
-                .forStack(ShopFiles.STACK, SimulatedSwarm.TARGET, swarm.view());
+                .forStack(stack, SimulatedSwarm.TARGET, swarm.view());
         RestoreObjectsRequest request = RestoreObjectsRequest.newBuilder()
                 .setClusterId(objects.cluster().getId())
                 .addAllObjects(Inventory.of(objects.objects()).toList())
-                .setStack(ShopFiles.STACK)
+                .setStack(stack)
                 .setBy(by(user))
                 .build();
         as(user).list(leader -> leader.restoreObjects(request), StackChangeList::getChangesList);

@@ -56,5 +56,10 @@ final class SimulatedRepository implements Repositories, Repositories.Head, Stac
     }
 
     @Override
+    public boolean imageExists(StackUser stored, String image) {
+        return false;
+    }
+
+    @Override
     public void close() {}
 }

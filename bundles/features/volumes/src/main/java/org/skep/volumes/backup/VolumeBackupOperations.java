@@ -160,7 +160,7 @@ public final class VolumeBackupOperations implements ControlMethods {
         });
     }
 
-    VolumeBackupRun forget(String reference, SnapshotDeletion requested) {
+    public VolumeBackupRun forget(String reference, SnapshotDeletion requested) {
         if (requested.getSnapshotIdsCount() == 0
                 || !requested.getSnapshotIdsList().stream()
                         .allMatch(id ->
@@ -216,7 +216,7 @@ public final class VolumeBackupOperations implements ControlMethods {
         });
     }
 
-    List<VolumeSnapshot> snapshots(String reference, SnapshotSelection requested) {
+    public List<VolumeSnapshot> snapshots(String reference, SnapshotSelection requested) {
         View view = store.view();
         if (!requested.equals(SnapshotSelection.getDefaultInstance())) {
             // The caller decides which node receives which credentials.

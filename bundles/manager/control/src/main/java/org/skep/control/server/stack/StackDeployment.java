@@ -164,16 +164,6 @@ public final class StackDeployment {
         updateVolume(volume, changed.build());
     }
 
-    /** Deploys a volume from a backup of the swarm, with its backup settings. */
-    public void restoreVolume(Volume requested) {
-        deployVolume(requested);
-        Volume volume = tx.volumes().named(Names.of(requested)).orElseThrow();
-        updateVolume(
-                volume,
-                new BackupSettingsWriter(tx)
-                        .deploy(volume, requested.getSpec(), isCreated(volume), /* rollback= */ true));
-    }
-
     private boolean isCreated(Volume volume) {
         return changes.contains(
                 change(Action.CREATE, "volume", Names.of(volume)).build());

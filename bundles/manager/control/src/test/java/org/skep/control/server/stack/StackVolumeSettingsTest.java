@@ -6,8 +6,6 @@ import static org.skep.control.server.ManagerFixture.assertRefused;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.control.server.ManagerFixture;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Secret;
@@ -79,9 +77,8 @@ class StackVolumeSettingsTest {
         assertThat(manager.store.view().volumes().all()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void rollbackAndRestoreReturnToTheScheduleButKeepTheLongerRetention(boolean restore) {
+    @Test
+    void rollbackAndRestoreReturnToTheScheduleButKeepTheLongerRetention() {
         VolumeSpec.Builder earlier = withBackup("offsite", "@daily").toBuilder();
         earlier.getBackupBuilder().getKeepBuilder().setLast(2);
         VolumeSpec.Builder later = withBackup("offsite", "@hourly").toBuilder();
@@ -90,12 +87,7 @@ class StackVolumeSettingsTest {
 
         manager.store.write(tx -> {
             StackDeployment deployment = new StackDeployment("shop", tx, null, null);
-            if (restore) {
-                deployment.restoreVolume(
-                        Volume.newBuilder().setId("v2").setSpec(earlier).build());
-            } else {
-                deployment.applyVolumeSettings(earlier.build(), true);
-            }
+            deployment.applyVolumeSettings(earlier.build(), true);
         });
 
         VolumeBackupPolicy stored =
