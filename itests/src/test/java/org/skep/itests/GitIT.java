@@ -217,9 +217,7 @@ class GitIT {
             String tasks = "stack ps -q --filter desired-state=running site";
             String serving = skep(tasks);
             String early = repository.commit("compose.yaml", compose.replace("web:v1", "web:v3"));
-            assertThat(node.skep(deploy + " --rollback-on-failure --git-interval 10s")
-                            .expect(1)
-                            .err())
+            assertThat(node.skep(deploy + " --git-interval 10s").expect(1).err())
                     .contains("cannot get the image: no such image");
             assertThat(skep(tasks)).isEqualTo(serving);
             registry.push("web:v1", "web:v3", password);

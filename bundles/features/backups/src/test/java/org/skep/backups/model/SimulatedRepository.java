@@ -57,4 +57,9 @@ final class SimulatedRepository implements Repositories, Repositories.Head, Stac
 
     @Override
     public void close() {}
+
+    @Override
+    public boolean imageExists(StackUser user, String image) {
+        return true;
+    }
 }

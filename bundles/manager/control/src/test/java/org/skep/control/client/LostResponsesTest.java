@@ -11,6 +11,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
+import org.skep.control.server.authz.CallAuthorization;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Config;
 import org.skep.protocol.ConfigSpec;
@@ -213,7 +215,9 @@ class LostResponsesTest {
                     arrived.countDown();
                 }
             };
-            return next.startCall(unheard, progress == Progress.ALL_THE_WAY ? headers : new Metadata());
+            Metadata onlyPrincipal = new Metadata();
+            onlyPrincipal.merge(headers, Set.of(CallAuthorization.DAEMON_HEADER));
+            return next.startCall(unheard, progress == Progress.ALL_THE_WAY ? headers : onlyPrincipal);
         }
     }
 }

@@ -2,7 +2,6 @@ package org.skep.orchestrator.plan;
 
 import java.time.Instant;
 import java.util.Optional;
-import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Endpoint;
 import org.skep.protocol.Ids;
@@ -59,9 +58,7 @@ public final class TaskFactory {
             return SpecsInUse.stable(service);
         }
         // Until the pre-start steps have completed, a replacement runs the same version as the task that it replaces.
-        // The same applies while the image of an update is missing.
-        boolean lacksImage = service.getUpdateStatus().getImage().getMissing() && !CheckedUpdates.isUnpromoted(service);
-        boolean keepsSpec = previous.isPresent() && (UpdateHolds.keepsPreviousRevision(service) || lacksImage);
+        boolean keepsSpec = previous.isPresent() && UpdateHolds.keepsPreviousRevision(service);
         return keepsSpec ? withSpecOf(previous.get(), service) : service;
     }
 
