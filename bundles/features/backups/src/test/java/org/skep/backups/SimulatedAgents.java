@@ -117,6 +117,9 @@ public final class SimulatedAgents implements NodeRequestBroker {
                         .setState(state)
                         .setTimestamp(Times.timestamp(now))
                         .setAppliedAt(Times.timestamp(now));
+                if (state == TaskState.RUNNING) {
+                    changed.getStatusBuilder().setRunningSince(Times.timestamp(now));
+                }
                 tx.update(changed.build());
             }
         }

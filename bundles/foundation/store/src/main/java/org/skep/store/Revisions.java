@@ -3,7 +3,10 @@ package org.skep.store;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackSpec;
@@ -113,6 +116,25 @@ public final class Revisions {
 
     public static Optional<Revision> of(View view, String ownerKey, long number) {
         return view.revisions().get(id(ownerKey, number)).map(Revisions::withOriginalDate);
+    }
+
+    /**
+     * Returns the number of the revision that a rollback to the specification restores; 0 if that revision has expired.
+     * Labels, replicas and the versions of secrets and configs may have changed independently since.
+     */
+    public static long findOrigin(View view, Service service, ServiceSpec restored) {
+        List<Revision> revisions = of(view, service.getId());
+        Stream<Function<ServiceSpec, Object>> parts =
+                Stream.of(spec -> spec, ServiceSpec::getTask, spec -> spec.getTask().toBuilder()
+                        .setContainer(spec.getTask().getContainer().toBuilder()
+                                .clearSecrets()
+                                .clearConfigs())
+                        .build());
+        return parts.flatMap(part -> revisions.stream()
+                        .filter(revision -> part.apply(revision.getSpec()).equals(part.apply(restored))))
+                .mapToLong(Revision::getNumber)
+                .findFirst()
+                .orElse(0);
     }
 
     /**

@@ -27,7 +27,9 @@ public final class SpecsInUse {
     }
 
     private static boolean isOnTrial(Service service) {
-        return service.hasRetainedSpec() || CheckedUpdates.isUnpromoted(service);
+        return service.hasRetainedSpec()
+                || CheckedUpdates.isUnpromoted(service)
+                || service.getUpdateStatus().getImage().getMissing();
     }
 
     /** Returns the service with the specification that was serving when its unfinished update began. */
@@ -91,20 +93,11 @@ public final class SpecsInUse {
     /** The history outlasts a stack that Docker's client removes service by service. */
     private static Stream<ServiceSpec> ofReleases(View view, Predicate<Revision> filter) {
         Predicate<ServiceSpec> exists =
-                spec -> view.services().named(name(spec)).isPresent();
+                spec -> view.services().named(spec.getAnnotations().getName()).isPresent();
         return Revisions.ofAllStacks(view).stream()
                 .filter(revision -> revision.getRecord().getRevision() != 0 && filter.test(revision))
                 .filter(revision ->
                         revision.getStack().getServicesList().stream().anyMatch(exists))
-                .map(Revision::getRecord)
-                .flatMap(record -> record.getBefore().getServicesList().stream()
-                        .filter(spec -> exists.test(spec)
-                                || record.getAfter().getServicesList().stream()
-                                        .map(SpecsInUse::name)
-                                        .noneMatch(name(spec)::equals)));
-    }
-
-    private static String name(ServiceSpec spec) {
-        return spec.getAnnotations().getName();
+                .flatMap(revision -> revision.getRecord().getBefore().getServicesList().stream());
     }
 }

@@ -23,6 +23,7 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
                 .filter(route -> oldIsOpen
                         || !route.redirect().isEmpty()
                         || covering(route, old).isPresent())
+                .map(this::withOldAccess)
                 .map(route -> protectedBy(route, old));
     }
 
@@ -64,6 +65,23 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
                 .filter(other ->
                         other.host().equals(route.host()) && (route.path() + "/").startsWith(other.path() + "/"))
                 .max(Comparator.comparing(other -> other.path().length()));
+    }
+
+    /** Other passwords and subnets must not open the old tasks. */
+    private Route withOldAccess(Route route) {
+        RouteOptions serving = find(route, old).map(Route::options).orElse(RouteOptions.NONE);
+        RouteOptions own = route.options();
+        return with(
+                route,
+                route.tls(),
+                new RouteOptions(
+                        serving.authSecret().isEmpty() ? own.authSecret() : serving.authSecret(),
+                        serving.allow().isEmpty() ? own.allow() : serving.allow(),
+                        own.rateLimit(),
+                        own.maxBody(),
+                        own.sticky(),
+                        own.hsts(),
+                        own.logOff()));
     }
 
     private static Route protectedBy(Route route, List<Route> revision) {

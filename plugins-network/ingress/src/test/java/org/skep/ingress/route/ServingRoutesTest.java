@@ -19,7 +19,7 @@ class ServingRoutesTest {
     @CsvSource(delimiter = '|', textBlock = """
         a:80+x        | a:80          | a:80+x        | a:80+x
         a:80          | a:80+x        | a:80+x        | a:80+x
-        a:80+x        | a:81+y        | a:80+x        | a:81+y
+        a:80+x        | a:81+y        | a:80+x        | a:81+x
         a:80          | b:80          | a:80          | b:80 a:80
         a:80+x        | b:80          | a:80+x        | a:80+x
         a:80          | b:80+x        | a:80+x        | b:80+x a:80+x

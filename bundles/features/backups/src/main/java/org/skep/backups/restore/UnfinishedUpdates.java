@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.backups.repository.BackupContent;
 import org.skep.control.server.service.RollbackTarget;
-import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.control.server.stack.StackMembers;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.protocol.FeatureLevel;
@@ -75,11 +74,7 @@ public final class UnfinishedUpdates {
     }
 
     private Revision revisionOf(Service service) {
-        long target = Revisions.of(saved, service.getId()).stream()
-                .filter(revision -> !ServiceSpecUpdater.tasksDiffer(revision.getSpec(), service.getSpec()))
-                .mapToLong(Revision::getNumber)
-                .findFirst()
-                .orElse(0);
+        long target = Revisions.findOrigin(saved, service, service.getSpec());
         return Revision.newBuilder()
                 .setId(Revisions.id(service.getId(), service.getRevision()))
                 .setMeta(Meta.newBuilder()
@@ -104,7 +99,7 @@ public final class UnfinishedUpdates {
 
     private Optional<ServiceSpec> specOfOldTasks(Service service) {
         ServiceSpec serving = RollbackTarget.serving(saved, service).getSpec();
-        if (serving.equals(service.getSpec())) {
+        if (!RollbackTarget.isPending(saved, service)) {
             return Optional.empty();
         }
         return backup.state().cluster().getFeatureLevel() < FeatureLevel.SAFETY_RULES

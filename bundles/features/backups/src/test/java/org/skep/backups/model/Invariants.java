@@ -57,6 +57,7 @@ record Invariants(Shop shop, ReleaseModel model) {
 
     List<Task> canaries() {
         return shop.tasks(ShopFiles.WEB).stream()
+                .filter(task -> task.getSpecVersion().equals(shop.web().getSpecVersion()))
                 .filter(task -> model.pending
                         .filter(revision -> revision.agrees(Key.OF_TASKS, facts(task)))
                         .isPresent())

@@ -33,9 +33,23 @@ final class ReleaseModel {
     private Facts released = Facts.NONE;
     private boolean rollbackOnFailure;
 
+    /** Whether {@code web} was rolled back since the newest release began. */
+    private boolean aborted;
+
     /** Returns the state as the specifications declare it. */
     Facts declared() {
         return serving.with(Key.OF_WEB, pending.orElse(serving));
+    }
+
+    /** A rotation that waits as a canary is independent of all later changes. */
+    Facts withRotation() {
+        return !paused && isRotationOf(serving, declared())
+                ? serving.with(Set.of(Key.TASK_SECRET), declared())
+                : serving;
+    }
+
+    private static boolean isRotationOf(Facts before, Facts after) {
+        return before.agrees(Set.of(Key.IMAGE, Key.TASK_CONFIG), after);
     }
 
     Facts afterDeploy(Facts files, boolean prune) {
@@ -53,19 +67,21 @@ final class ReleaseModel {
     }
 
     private void begin(Facts next, boolean automaticRollback) {
-        original = result == Result.SUCCEEDED ? serving : undone();
-        replaced = serving;
+        original = result == Result.SUCCEEDED ? withRotation() : undone();
+        replaced = isRotationOf(declared(), next) ? serving : withRotation();
+        aborted = false;
         released = next;
         rollbackOnFailure = automaticRollback;
         result = Result.IN_PROGRESS;
     }
 
     private Facts undone() {
-        boolean inEffect = serving.agrees(Key.OF_TASKS, released);
-        return serving.with(
+        Facts current = withRotation();
+        boolean inEffect = current.agrees(Key.OF_TASKS, released);
+        return current.with(
                 Stream.of(Key.values())
-                        .filter(key -> serving.agrees(Set.of(key), released)
-                                || Key.OF_WEB.contains(key) && !inEffect && serving.agrees(Set.of(key), replaced))
+                        .filter(key -> current.agrees(Set.of(key), released)
+                                || Key.OF_WEB.contains(key) && !inEffect && current.agrees(Set.of(key), replaced))
                         .toList(),
                 original);
     }
@@ -85,14 +101,17 @@ final class ReleaseModel {
             returnTo(target);
         } else {
             begin(target, false);
-            serving = target;
+            serving = target.with(Key.OF_WEB, serving);
             result = Result.SUCCEEDED;
         }
     }
 
     void returnTo(Facts target) {
         if (!declared().agrees(Key.OF_WEB, target)) {
-            previous = Optional.of(result == Result.SUCCEEDED ? serving : target);
+            previous = Optional.of(
+                    result == Result.SUCCEEDED
+                            ? (isRotationOf(declared(), target) ? serving : withRotation())
+                            : target);
         }
         begin(target, false);
         serving = target;
@@ -100,6 +119,7 @@ final class ReleaseModel {
     }
 
     void update(Facts next) {
+        serving = isRotationOf(declared(), next) ? serving : withRotation();
         boolean fails = !next.get(Key.IMAGE).startsWith("good");
         if (!next.agrees(Key.OF_WEB, declared())) {
             previous = Optional.of(serving).filter(state -> state.has(Key.IMAGE));
@@ -124,6 +144,9 @@ final class ReleaseModel {
 
     void promote() {
         serving = declared();
+        if (result == Result.FAILED && !aborted) {
+            result = Result.SUCCEEDED;
+        }
         end(Result.SUCCEEDED);
     }
 
@@ -132,10 +155,12 @@ final class ReleaseModel {
         end(Result.FAILED);
         pending = failed;
         paused = failed.isPresent();
+        aborted |= !paused;
         previous = previous.filter(state -> paused);
     }
 
     void rollBackService() {
+        aborted = true;
         Facts target = serving.with(Key.OF_WEB, previous.orElseThrow());
         previous = Optional.of(serving);
         serving = target;

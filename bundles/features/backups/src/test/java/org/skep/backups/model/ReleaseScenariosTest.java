@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.command.ListOptions;
 import org.skep.api.stack.StackSource;
+import org.skep.api.swarm.SecretValue;
 import org.skep.backups.SampleServices;
 import org.skep.backups.repository.BackupContent;
 import org.skep.control.LeaderStub;
@@ -27,16 +29,19 @@ import org.skep.control.server.content.ContentMethods;
 import org.skep.git.GitSecrets;
 import org.skep.git.GitStackSource;
 import org.skep.git.SyncController;
+import org.skep.protocol.Cluster;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Mount;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
+import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.revision.StackRelease.Result;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.protocol.volume.BackupSettingUser;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
@@ -309,5 +314,129 @@ class ReleaseScenariosTest {
 
         assertRefused("IN_USE", "the Git deploy of stack shop", () -> shop.as(ADMIN)
                 .call(leader -> leader.removeSecret(LeaderStub.reference("shop_git"))));
+    }
+
+    @Test
+    void limitedUserCannotReplaceTheScriptThatAnAdminsRollbackRestores() throws InterruptedException {
+        deploy(FIRST.with(Key.AGENT, "agent1"));
+        deploy(CANARY.with(Key.AGENT, "agent2"));
+        LeaderStub limited = shop.as(LIMITED);
+        limited.call(leader -> leader.removeService(LeaderStub.reference("shop_agent")));
+        Runnable removal = () -> limited.call(leader -> leader.removeConfig(LeaderStub.reference("shop_job")));
+        assertRefused("IN_USE", "shop_agent", removal::run);
+
+        deploy(FIRST.with(Key.AGENT, "agent1"));
+        deploy(FIRST);
+        removal.run();
+        limited.call(leader -> leader.createConfig(ShopFiles.stack(FIRST).getConfigs(1)));
+        assertRefused("NO_SUCH_VERSION", "shop_job", this::rollBack);
+    }
+
+    @Test
+    void releaseOfAnUnknownUserIsRolledBackWithoutHostAccess() throws InterruptedException {
+        setFeatureLevel(FeatureLevel.RELEASES);
+        deploy(FIRST.with(Key.AGENT, "agent"));
+        deploy(LIMITED, ShopFiles.stack(CANARY).setRollbackOnFailure(true));
+        Cluster.Builder cluster = shop.swarm.view().cluster().orElseThrow().toBuilder();
+        cluster.getAccessBuilder().clearLimitedUsers();
+        shop.swarm.store.write(tx -> tx.update(cluster.build()));
+
+        shop.rollBackWeb(ADMIN);
+        shop.swarm.settle();
+
+        assertThat(release().getReason()).contains("the rollback failed", "bind mount");
+    }
+
+    @Test
+    void updateInItsMonitoringPeriodIsNoRollbackTarget() throws InterruptedException {
+        deploy(FIRST);
+        deploy(ADMIN, withWeb(FIRST.with(Key.IMAGE, "good2"), web -> web.getUpdateBuilder()
+                .getMonitorBuilder()
+                .setSeconds(600)));
+        shop.updateContent(ADMIN, ContentMethods.SECRETS, "shop_secret", "secret2");
+
+        shop.rollBackWeb(ADMIN);
+        shop.swarm.settle();
+
+        assertThat(shop.swarm.runningImages(WEB)).containsOnly("app:good1");
+        assertThat(shop.swarm.services.explain(WEB).toString()).doesNotContain("old version");
+        assertThat(shop.swarm.services.history(WEB).get(0).getRollbackTo()).isEqualTo(1);
+    }
+
+    @Test
+    void limitedUsersReleaseRegainsASharedNetwork() throws InterruptedException {
+        shop.as(ADMIN).call(leader -> leader.createNetwork(ManagerFixture.network("shared")));
+        deploy(
+                ADMIN,
+                withWeb(FIRST, web -> web.getTaskBuilder().addNetworksBuilder().setTarget("shared")));
+
+        deploy(LIMITED, ShopFiles.stack(FIRST.with(Key.IMAGE, "crash2")).setRollbackOnFailure(true));
+
+        assertThat(shop.web().getSpec().getTask().getNetworksList()).hasSize(1);
+    }
+
+    @Test
+    void pausedServiceDoesNotFailAReleaseThatOmitsIt() throws InterruptedException {
+        deploy(FIRST);
+        deploy(FIRST.with(Key.IMAGE, "crash2"));
+
+        shop.deploy(ADMIN, ShopFiles.stack(FIRST.with(Key.API, "api")).removeServices(0), false, "");
+        shop.swarm.settle();
+
+        assertThat(release().getResult()).isEqualTo(Result.SUCCEEDED);
+    }
+
+    @Test
+    void onlyANamedRevisionUndoesAManualUpdateThatADeployRepeated() throws InterruptedException {
+        deploy(FIRST);
+        shop.updateWeb(ADMIN, web -> ShopFiles.setImage(web, "good2"));
+        shop.swarm.settle();
+        deploy(FIRST.with(Key.IMAGE, "good2"));
+        rollBack();
+        assertThat(shop.history()).hasSize(2);
+
+        shop.swarm.stacks.rollback(STACK, 1, Revisions.SWARM, false);
+        shop.swarm.settle();
+
+        assertThat(shop.swarm.runningImages(WEB)).containsOnly("app:good1");
+    }
+
+    @Test
+    void rollbackAndRestoreKeepASecretWhoseOldContentNoLongerWorks() throws InterruptedException {
+        deploy(FIRST);
+        BackupContent backup = shop.swarm.backUp();
+        deploy(FIRST.with(Key.SECRET, "ann:password").with(Key.API, "api"));
+        ServiceSpec.Builder other = SampleServices.service("other", "app:1");
+        other.getAnnotationsBuilder().putLabels("skep.route", "other.test:80,auth=secret:shop_secret");
+        shop.swarm.deploy(other);
+
+        rollBack();
+        shop.restoreStack(ADMIN, STACK, backup);
+
+        assertThat(shop.tasks("shop_api")).isEmpty();
+        assertThat(shop.ingress.localView().secret("shop_secret").map(SecretValue::reveal))
+                .contains("ann:password");
+    }
+
+    @Test
+    void rollbackRestoresBackupSettingsWithTheirUser() throws InterruptedException {
+        BiFunction<String, String, StackSpec.Builder> files = (image, command) -> {
+            StackSpec.Builder stack =
+                    ShopFiles.stack(FIRST.with(Key.IMAGE, image)).setRollbackOnFailure(true);
+            VolumeSpec.Builder volume = stack.addVolumesBuilder().setAnnotations(ShopFiles.inStack("shop_data"));
+            if (!command.isEmpty()) {
+                volume.getBackupBuilder().addBefore(command);
+            }
+            return stack;
+        };
+        deploy(LIMITED, files.apply("good1", ""));
+        deploy(LIMITED, files.apply("crash2", "dump"));
+        assertThat(shop.swarm.volumes.get("shop_data").getSpec().hasBackup()).isFalse();
+
+        deploy(LIMITED, files.apply("good3", "dump"));
+        deploy(ADMIN, files.apply("crash4", "other"));
+        assertThat(shop.swarm.volumes.get("shop_data").getBackup().getUsersList())
+                .extracting(BackupSettingUser::getName)
+                .containsExactly(LIMITED);
     }
 }

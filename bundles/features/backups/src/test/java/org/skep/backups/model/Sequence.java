@@ -122,7 +122,7 @@ final class Sequence implements AutoCloseable {
                                 "",
                                 target.isEmpty() || isForbidden(user, target.get()),
                                 () -> shop.rollBackStack(user, ShopFiles.STACK))
-                        && (!target.orElseThrow().equals(model.serving)
+                        && (!target.orElseThrow().equals(model.withRotation())
                                 || !shop.history().equals(history))) {
                     model.rollBack(target.orElseThrow());
                 }
@@ -150,7 +150,7 @@ final class Sequence implements AutoCloseable {
             case 20, 21 -> {
                 int keep = random.nextInt(4);
                 log.add("swarm backup --keep-last " + keep);
-                data.backUp(model.serving, keep);
+                data.backUp(model.withRotation(), keep);
             }
             case 22, 23 -> useBackup();
             case 24, 25, 26 -> changeRetention();

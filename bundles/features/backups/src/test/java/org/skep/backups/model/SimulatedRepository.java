@@ -56,11 +56,6 @@ final class SimulatedRepository implements Repositories, Repositories.Head, Stac
     }
 
     @Override
-    public boolean imageExists(StackUser stored, String image) {
-        return false;
-    }
-
-    @Override
     public void close() {}
 
     @Override

@@ -20,7 +20,6 @@ import org.skep.protocol.Task;
 import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateConfig.FailureAction;
 import org.skep.protocol.UpdateHolds;
-import org.skep.protocol.revision.Revision;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Revisions;
 import org.skep.store.StartOrder;
@@ -233,11 +232,7 @@ public final class UpdateSupervisor {
     }
 
     static Service rolledBack(Transaction tx, Service service, String cause, Instant now) {
-        long targetRevision = Revisions.of(tx, service.getId()).stream()
-                .filter(revision -> revision.getSpec().equals(service.getPreviousSpec()))
-                .mapToLong(Revision::getNumber)
-                .findFirst()
-                .orElse(0);
+        long targetRevision = Revisions.findOrigin(tx, service, service.getPreviousSpec());
         return Revisions.record(tx, UpdateStates.rolledBack(service, cause, now), Revisions.SWARM, targetRevision);
     }
 

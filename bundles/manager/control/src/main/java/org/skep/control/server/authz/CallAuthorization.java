@@ -12,6 +12,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.MetadataUtils;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -24,6 +25,7 @@ import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
 import org.skep.protocol.access.CallerIdentity;
+import org.skep.protocol.control.RollbackStackRequest;
 import org.skep.rpc.RemoteErrors;
 import org.skep.store.View;
 
@@ -85,6 +87,10 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
 
     /** Returns the stacks to which the caller is limited in this state. */
     public StackScope scope(View view) {
+        // The unknown user of a release has no stored limit.
+        if (caller.getLimited() && !caller.getSwarmUser() && request.get() instanceof RollbackStackRequest rollback) {
+            return new StackScope(List.of(rollback.getStack()));
+        }
         return view.cluster()
                 .map(cluster -> UserRules.scope(cluster.getAccess(), caller.getUser()))
                 .orElse(StackScope.ALL);

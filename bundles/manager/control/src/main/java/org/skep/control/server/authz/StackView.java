@@ -2,6 +2,7 @@ package org.skep.control.server.authz;
 
 import com.google.protobuf.Message;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.skep.api.command.StackScope;
 import org.skep.api.network.PredefinedNetworks;
@@ -10,14 +11,16 @@ import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.StoredContent;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Config;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Secret;
 import org.skep.protocol.Service;
-import org.skep.protocol.TaskSpec;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.revision.Revision;
 import org.skep.store.Kind;
 import org.skep.store.Revisions;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Table;
 import org.skep.store.TaskTable;
 import org.skep.store.View;
@@ -38,7 +41,7 @@ public final class StackView implements ForwardingView {
     /** Computed on first use, because most objects belong to a stack. */
     private volatile Set<Reference> references;
 
-    private record Reference(Kind kind, String id) {}
+    private record Reference(Kind kind, String name) {}
 
     private StackView(View view, StackScope scope) {
         this.view = view;
@@ -80,13 +83,14 @@ public final class StackView implements ForwardingView {
                 view.networks(),
                 network -> network.getSpec().getIngress()
                         || network.getSpec().getAnnotations().containsLabels(PredefinedNetworks.LABEL)
-                        || isVisible(network.getSpec().getAnnotations(), Kind.NETWORK, network.getId()));
+                        || isVisible(network.getSpec().getAnnotations(), Kind.NETWORK));
     }
 
     @Override
     public Table<Volume> volumes() {
         return new FilteredTable<>(
-                view.volumes(), volume -> isOwn(volume.getSpec().getAnnotations()) || isMountedOutsideStack(volume));
+                view.volumes(),
+                volume -> isVisible(volume.getSpec().getAnnotations(), Kind.VOLUME) || isMountedOutsideStack(volume));
     }
 
     @Override
@@ -105,7 +109,7 @@ public final class StackView implements ForwardingView {
         return new FilteredTable<>(table, version -> table.get(
                         StoredContent.firstVersionId(kind.read().apply(version).id()))
                 .map(kind.read())
-                .filter(first -> isVisible(first.annotations(), kind.kind(), first.id()))
+                .filter(first -> isVisible(first.annotations(), kind.kind()))
                 .isPresent());
     }
 
@@ -122,9 +126,9 @@ public final class StackView implements ForwardingView {
         return scope.includes(Stacks.nameOf(annotations));
     }
 
-    private boolean isVisible(Annotations annotations, Kind kind, String id) {
+    private boolean isVisible(Annotations annotations, Kind kind) {
         return Stacks.nameOf(annotations).isEmpty()
-                ? references().contains(new Reference(kind, id))
+                ? references().contains(new Reference(kind, annotations.getName()))
                 : isOwn(annotations);
     }
 
@@ -139,18 +143,27 @@ public final class StackView implements ForwardingView {
             return known;
         }
         Set<Reference> all = new HashSet<>();
-        for (Service service : services().all()) {
-            TaskSpec task = service.getSpec().getTask();
-            task.getNetworksList().forEach(network -> all.add(new Reference(Kind.NETWORK, network.getTarget())));
-
-            for (ContentKind<?> kind : ContentKind.ALL) {
-                kind.references()
-                        .apply(task.getContainer())
-                        .forEach(content ->
-                                all.add(new Reference(kind.kind(), StoredContent.firstVersionId(content.id()))));
-            }
+        for (ServiceSpec spec : ownSpecs()) {
+            spec.getTask()
+                    .getNetworksList()
+                    .forEach(network -> all.add(new Reference(
+                            Kind.NETWORK,
+                            view.networks()
+                                    .get(network.getTarget())
+                                    .map(Names::of)
+                                    .orElse(network.getTarget()))));
+            ContentKind.ALL.forEach(kind ->
+                    kind.references(spec).forEach(content -> all.add(new Reference(kind.kind(), content.name()))));
+            VolumeUse.mounts(spec.getTask()).forEach(mount -> all.add(new Reference(Kind.VOLUME, mount.getSource())));
         }
         references = all;
         return all;
+    }
+
+    /** The user keeps the shared objects that the rollback of a failed change needs. */
+    private List<ServiceSpec> ownSpecs() {
+        return SpecsInUse.required(view)
+                .filter(spec -> isOwn(spec.getAnnotations()))
+                .toList();
     }
 }

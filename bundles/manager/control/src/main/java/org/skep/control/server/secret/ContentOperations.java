@@ -88,7 +88,7 @@ public record ContentOperations<T extends Message, S>(
             ByteString data = request.hasRollbackTo()
                     ? target(contents, first, request.getRollbackTo()).data()
                     : request.getData();
-            secrets.checkContent(store.localView(), Map.of(first.name(), data));
+            secrets.checkContent(store.localView(), List.of(), Map.of(first.name(), data));
         });
         return store.update(tx -> {
             ContentWriter<T> writer = new ContentWriter<>(kind, tx);

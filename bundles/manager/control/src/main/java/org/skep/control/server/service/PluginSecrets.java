@@ -22,11 +22,14 @@ import org.skep.control.server.InUseCheck;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.stack.StackSpec;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Protects the secrets that plug-ins read. Do not call this class inside a store transaction. */
 public record PluginSecrets(PluginServices<SecretReferences> plugins) {
+    private static final String UNUSABLE = "SECRET_UNUSABLE";
+
     /** Returns the users of each secret, given the services that remain. */
     public Map<String, List<String>> users(Stream<ServiceSpec> services) {
         List<ServiceSpec> specs = services.toList();
@@ -47,19 +50,46 @@ public record PluginSecrets(PluginServices<SecretReferences> plugins) {
         }
     }
 
-    /** Checks new content against the present uses of the secrets. */
-    public void checkContent(View view, Map<String, ByteString> written) {
-        Map<String, ByteString> changed = new HashMap<>(written);
-        changed.entrySet().removeIf(entry -> stored(view, entry.getKey()).equals(Optional.of(entry.getValue())));
-        if (!changed.isEmpty()) {
-            List<ServiceSpec> specs = SpecsInUse.required(view).toList();
-            call(references -> allUses(references, specs)
-                    .filter(use -> changed.containsKey(use.secret()))
-                    .forEach(use -> check(use, changed.get(use.secret()))));
-        }
+    /** @param specs the services that the same change writes, whose old uses end if they still use the secret */
+    public void checkContent(View view, List<ServiceSpec> specs, Map<String, ByteString> written) {
+        Set<String> names =
+                specs.stream().map(spec -> spec.getAnnotations().getName()).collect(Collectors.toSet());
+        written.forEach((secret, content) -> {
+            if (!stored(view, secret).equals(Optional.of(content))) {
+                call(references -> {
+                    boolean stillUsed =
+                            uses(references, specs).anyMatch(use -> use.secret().equals(secret));
+                    Stream<ServiceSpec> others = SpecsInUse.required(view)
+                            .filter(spec -> !stillUsed
+                                    || !names.contains(spec.getAnnotations().getName()));
+                    allUses(references, Stream.concat(specs.stream(), others).toList())
+                            .filter(use -> use.secret().equals(secret))
+                            .forEach(use -> check(use, content));
+                });
+            }
+        });
     }
 
-    /** @param written the secrets that the same change creates or updates */
+    /** For a rollback or a restore: omits old content that no longer works, such as an expired certificate. */
+    public StackSpec withoutUnusableContent(View view, StackSpec stack) {
+        return stack.toBuilder()
+                .clearSecrets()
+                .addAllSecrets(stack.getSecretsList().stream()
+                        .filter(secret -> {
+                            String name = secret.getAnnotations().getName();
+                            try {
+                                checkContent(view, stack.getServicesList(), Map.of(name, secret.getData()));
+                                return true;
+                            } catch (SkepException e) {
+                                return !e.code().equals(UNUSABLE)
+                                        || stored(view, name).isEmpty();
+                            }
+                        })
+                        .toList())
+                .build();
+    }
+
+    /** @param written the secrets that the same change creates or updates, whose content is checked separately */
     public void checkNewReferences(View view, List<ServiceSpec> specs, Map<String, ByteString> written) {
         Function<String, Optional<ByteString>> content =
                 name -> Optional.ofNullable(written.get(name)).or(() -> stored(view, name));
@@ -79,6 +109,8 @@ public record PluginSecrets(PluginServices<SecretReferences> plugins) {
                         .map(use -> List.of(use.secret(), use.user()))
                         .collect(Collectors.toSet());
                 uses(references, List.of(spec))
+                        .filter(use -> !written.containsKey(use.secret())
+                                || stored(view, use.secret()).equals(content.apply(use.secret())))
                         .filter(use -> !known.contains(List.of(use.secret(), use.user())))
                         .forEach(use ->
                                 check(use, content.apply(use.secret()).orElseThrow(() -> missing(use, spec, content))));
@@ -129,7 +161,7 @@ public record PluginSecrets(PluginServices<SecretReferences> plugins) {
     private static void check(Use use, ByteString content) {
         use.problem().apply(new SecretValue(content.toStringUtf8())).ifPresent(problem -> {
             throw SkepException.user(
-                    "SECRET_UNUSABLE",
+                    UNUSABLE,
                     use.user() + " cannot use secret " + use.secret() + ": " + problem,
                     "nothing has changed; correct the content of the secret");
         });

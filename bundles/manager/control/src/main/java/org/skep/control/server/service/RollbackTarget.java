@@ -1,9 +1,15 @@
 package org.skep.control.server.service;
 
+import java.time.Instant;
 import java.util.function.UnaryOperator;
+import org.skep.control.server.content.ContentKind;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.Times;
+import org.skep.protocol.UpdateConfig;
+import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.placement.Outdated;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
@@ -18,20 +24,52 @@ public final class RollbackTarget {
 
     /** Returns the service with the specification that a rollback of the next change must restore. */
     public static Service serving(View view, Service service) {
+        Service old = withOldTasks(view, service);
+        // The rotation of a secret is independent of the next change, even if the rotation has not reached all tasks.
+        boolean rotating = !service.hasRetainedSpec()
+                && service.getUpdateStatus().getState() == UpdateStatus.UpdateState.UPDATING
+                && isRotation(old.getSpec(), service.getSpec());
+        return rotating
+                ? old.toBuilder()
+                        .setSpec(old.getSpec().toBuilder()
+                                .setTask(service.getSpec().getTask()))
+                        .build()
+                : old;
+    }
+
+    /** Like {@link #serving}, but a change of the rotation itself can return to the old secret. */
+    static Service before(View view, Service service, ServiceSpec next) {
+        return isRotation(service.getSpec(), next) ? withOldTasks(view, service) : serving(view, service);
+    }
+
+    private static Service withOldTasks(View view, Service service) {
         return isPending(view, service) ? SpecsInUse.stable(service) : service;
     }
 
-    static boolean isPending(View view, Service service) {
+    private static boolean isRotation(ServiceSpec from, ServiceSpec to) {
+        return !ServiceSpecUpdater.tasksDiffer(
+                ContentKind.SECRET.withVersions(from, any -> ""), ContentKind.SECRET.withVersions(to, any -> ""));
+    }
+
+    public static boolean isPending(View view, Service service) {
         return SpecsInUse.isUnfinished(service) && !hasTakenOver(view, service);
     }
 
-    /** Whether all tasks run the current specification. Commands may return before the leader ends the update. */
+    /**
+     * Whether all tasks have run the current specification for the monitoring period. Commands return then, possibly
+     * before the leader ends the update.
+     */
     public static boolean hasTakenOver(View view, Service service) {
+        UpdateConfig config = service.getSpec().getUpdate();
+        Instant latestStart = Instant.now()
+                .minus(Times.duration((config.hasMonitor() ? config : ServiceDefaults.UPDATE).getMonitor()));
         return !SpecsInUse.keepsOldTasks(service)
                 && !service.getUpdateStatus().hasChecks()
                 && view.tasks().ofService(service.getId()).stream()
                         .filter(task -> task.getDesiredStateValue() <= TaskState.RUNNING_VALUE)
                         .allMatch(task -> task.getStatus().getState() == TaskState.RUNNING
+                                && !Times.instant(task.getStatus().getRunningSince())
+                                        .isAfter(latestStart)
                                 && !Outdated.test(task, service, view.nodes()::get));
     }
 

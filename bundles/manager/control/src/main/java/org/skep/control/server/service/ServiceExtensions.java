@@ -150,7 +150,6 @@ public final class ServiceExtensions implements ServiceOptions {
         checkReservedPorts(store, specs, removed);
         store.requireLeader();
         secrets.checkNewReferences(store.localView(), specs, written);
-        secrets.checkContent(store.localView(), written);
     }
 
     /** Like {@link #validate}, but a faulty plug-in must not block the return to an earlier revision. */

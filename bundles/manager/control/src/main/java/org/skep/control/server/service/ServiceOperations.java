@@ -205,11 +205,10 @@ public final class ServiceOperations implements ControlMethods {
                     "service " + Names.of(service) + " has no previous specification to roll back to",
                     "");
         }
-        return Revisions.of(view, service.getId()).stream()
-                .filter(past -> past.getSpec().equals(service.getPreviousSpec()))
-                .findFirst()
-                .orElseGet(() ->
-                        Revision.newBuilder().setSpec(service.getPreviousSpec()).build());
+        return Revision.newBuilder()
+                .setNumber(Revisions.findOrigin(view, service, service.getPreviousSpec()))
+                .setSpec(service.getPreviousSpec())
+                .build();
     }
 
     private static SkepException noSuchRevision(View view, Service service, long number) {

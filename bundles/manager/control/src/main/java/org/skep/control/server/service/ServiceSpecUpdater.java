@@ -20,7 +20,7 @@ public final class ServiceSpecUpdater {
     private ServiceSpecUpdater() {}
 
     static void apply(View view, Service.Builder changed, ServiceSpec next, Service before) {
-        RollbackTarget.set(changed.setSpec(next), RollbackTarget.serving(view, before));
+        RollbackTarget.set(changed.setSpec(next), RollbackTarget.before(view, before, next));
         ManagedScaling.recordChange(changed, before, next);
         if (tasksDiffer(before.getSpec(), next)) {
             changed.setSpecVersion(before.getMeta().getVersion());

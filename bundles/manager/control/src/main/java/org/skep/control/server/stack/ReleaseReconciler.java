@@ -14,7 +14,9 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.Stacks;
 import org.skep.control.support.ControlErrors;
+import org.skep.protocol.Service;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.store.Change;
@@ -58,7 +60,7 @@ public final class ReleaseReconciler implements Reconciler {
 
     @Activate
     public void start() {
-        storeLoop = new StoreLoop(loop, store, EnumSet.of(Kind.REVISION), this);
+        storeLoop = new StoreLoop(loop, store, EnumSet.of(Kind.REVISION, Kind.SERVICE), this);
     }
 
     @Deactivate
@@ -73,19 +75,39 @@ public final class ReleaseReconciler implements Reconciler {
     }
 
     @Override
-    public void resync(View view) {
+    public void resync(View view) throws InterruptedException {
         trackers.clear();
         polling = false;
         Revisions.ofAllStacks(view).forEach(this::track);
+        for (String stack : Revisions.ofAllStacks(view).stream()
+                .map(Revisions::stackOf)
+                .distinct()
+                .toList()) {
+            recordRecovery(view, stack);
+        }
     }
 
     @Override
-    public void changed(View view, List<Change> changes) {
+    public void changed(View view, List<Change> changes) throws InterruptedException {
         for (Change change : changes) {
             trackers.remove(change.id());
-            if (!change.deleted()) {
-                track((Revision) change.after());
+            if (change.after() instanceof Revision revision) {
+                track(revision);
+            } else if (change.after() instanceof Service service
+                    && service.getUpdateStatus().hasCompletedAt()) {
+                recordRecovery(view, Stacks.nameOf(service.getSpec().getAnnotations()));
             }
+        }
+    }
+
+    /** Otherwise, a later rollback would skip the revision that has served since. */
+    private void recordRecovery(View view, String stack) throws InterruptedException {
+        Optional<Revision> recovered = ReleaseHistory.find(view, stack)
+                .map(ReleaseHistory::newest)
+                .filter(newest -> ReleaseTracker.hasRecovered(newest, view, timers.now()))
+                .flatMap(newest -> view.revisions().get(newest.getId()));
+        if (recovered.isPresent()) {
+            store.update(tx -> end(tx, recovered.get(), StackRelease.Result.SUCCEEDED, ""));
         }
     }
 

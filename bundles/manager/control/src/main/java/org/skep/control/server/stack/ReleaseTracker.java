@@ -11,8 +11,11 @@ import org.skep.control.status.DeploymentTracker;
 import org.skep.control.status.Goal;
 import org.skep.control.status.ServiceState;
 import org.skep.protocol.Service;
+import org.skep.protocol.Times;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
+import org.skep.store.Revisions;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Decides the result of one release, by the rules of the commands that wait for a stack. Not thread-safe. */
@@ -25,11 +28,13 @@ final class ReleaseTracker {
 
     /** Returns empty while the release is in progress. */
     Optional<Verdict> evaluate(Revision revision, View view, Instant now) {
+        Set<String> changed = Set.copyOf(revision.getRelease().getChangedServicesList());
         List<ServiceState> services = revision.getStack().getServicesList().stream()
                 .flatMap(spec -> view.services().named(spec.getAnnotations().getName()).stream())
                 .map(service -> stateOf(service, view, now))
+                // A deploy retries the paused services that it names, so any other paused service is not its failure.
+                .filter(service -> changed.contains(service.name()) || !service.paused())
                 .toList();
-        Set<String> changed = Set.copyOf(revision.getRelease().getChangedServicesList());
         for (ServiceState service : services) {
             // These failures are final, so the release does not wait for the other services.
             if (changed.contains(service.name()) && (service.paused() || service.rolledBack())) {
@@ -60,6 +65,27 @@ final class ReleaseTracker {
         return status.succeeded() && !updating
                 ? Optional.of(new Verdict(StackRelease.Result.SUCCEEDED, ""))
                 : Optional.empty();
+    }
+
+    /** Whether users have completed the updates of a failed release, without a rollback. */
+    static boolean hasRecovered(Revision revision, View view, Instant now) {
+        StackRelease release = revision.getRelease();
+        List<Service> services = release.getChangedServicesList().stream()
+                .flatMap(name -> view.services().named(name).stream())
+                .toList();
+        Instant start = Times.instant(revision.getMeta().getCreatedAt());
+        return release.getResult() == StackRelease.Result.FAILED
+                && services.stream().anyMatch(service -> Times.instant(
+                                service.getUpdateStatus().getCompletedAt())
+                        .isAfter(Times.instant(release.getFinishedAt())))
+                && services.stream()
+                        .allMatch(service -> !SpecsInUse.isUnfinished(service)
+                                && stateOf(service, view, now).complete())
+                && services.stream()
+                        .flatMap(service -> Revisions.of(view, service.getId()).stream())
+                        .noneMatch(change -> change.getRollbackTo() != 0
+                                && !Times.instant(change.getMeta().getCreatedAt())
+                                        .isBefore(start));
     }
 
     private static ServiceState stateOf(Service service, View view, Instant now) {

@@ -37,12 +37,13 @@ final class ReleaseUndo {
     /** Whether the files of two revisions take the place of the record. */
     private final boolean fromFiles;
 
-    ReleaseUndo(View view, ReleaseHistory history, Revision target) {
+    /** @param number the revision that a user has named; 0 for the previous revision */
+    ReleaseUndo(View view, ReleaseHistory history, long number) {
         this.view = view;
         this.serving = StackObjects.serving(new StackMembers(history.stack(), view));
-        this.fromFiles = history.newest().getRecord().getRevision() != target.getNumber();
+        this.fromFiles = number != 0 || !history.newest().hasRecord();
         ReleaseRecord record = fromFiles
-                ? compareFiles(view, history, target)
+                ? compareFiles(view, history, history.target(number))
                 : history.newest().getRecord();
         this.before = StackObjects.of(record.getBefore());
         this.after = StackObjects.of(record.getAfter());
@@ -86,7 +87,13 @@ final class ReleaseUndo {
 
     /** Returns the objects that a rollback changes. */
     Plan rollback() {
-        return plan(/* keepsManualUpdates= */ false);
+        Plan plan = plan(/* keepsManualUpdates= */ false);
+        // A volume without backup settings would keep those of the release.
+        plan.written()
+                .replaceAll((key, old) -> !fromFiles && old instanceof VolumeSpec volume
+                        ? volume.toBuilder().setBackup(volume.getBackup()).build()
+                        : old);
+        return plan;
     }
 
     /** Returns the changes from the serving objects to the objects that the next release must record. */

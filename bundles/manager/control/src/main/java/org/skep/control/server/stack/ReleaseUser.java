@@ -43,12 +43,13 @@ final class ReleaseUser {
         new CallAuthorization(caller, ControlGrpc.getRollbackStackMethod(), () -> request).run(rollback);
     }
 
-    /** Only the name is stored below feature level 4. The user of a node gets the lowest role that can deploy. */
+    /** Only the name is stored below feature level 4. An unknown user gets the least rights that can deploy. */
     private static CallerIdentity withoutRecord(String user, View view) {
         boolean swarmUser = !userId(view, user).isEmpty();
         return CallerIdentity.newBuilder()
                 .setUser(user)
                 .setSwarmUser(swarmUser)
+                .setLimited(!swarmUser && !user.equals(UserRules.LOCAL))
                 .setRole(
                         swarmUser || user.equals(UserRules.LOCAL)
                                 ? UserRole.USER_ROLE_ADMIN

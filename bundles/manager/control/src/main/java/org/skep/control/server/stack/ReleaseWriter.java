@@ -58,9 +58,12 @@ final class ReleaseWriter {
                 history.filter(found -> !found.isNewestServing(tx)).isPresent();
         Optional<Revision> earlier = history.filter(found -> replacesUnsuccessful && !servicesBefore.isEmpty())
                 .flatMap(ReleaseHistory::previous);
-        servingRevision = earlier.or(() -> last).map(Revision::getNumber).orElse(0L);
+        servingRevision = earlier.or(() -> last)
+                .filter(any -> !servicesBefore.isEmpty())
+                .map(Revision::getNumber)
+                .orElse(0L);
         serving = StackObjects.serving(members);
-        earlier.map(target -> new ReleaseUndo(tx, history.orElseThrow(), target).forNextRelease())
+        earlier.map(target -> new ReleaseUndo(tx, history.orElseThrow(), 0).forNextRelease())
                 .ifPresent(undo -> {
                     serving.putAll(undo.written());
                     serving.keySet().removeAll(undo.removed());
@@ -80,11 +83,9 @@ final class ReleaseWriter {
         }
     }
 
-    /** Records a rollback, unless the stack already runs the revision. */
+    /** Records a rollback, unless the rollback neither changes the stack nor rejects a release. */
     void rollBack(Revision.Builder revision, List<StackChange> changes) {
-        if (replacesUnsuccessful
-                || !hasFilesOfLast(revision)
-                || changes.stream().anyMatch(change -> change.getAction() != Action.NONE)) {
+        if (replacesUnsuccessful || changes.stream().anyMatch(change -> change.getAction() != Action.NONE)) {
             restore(revision, changes);
         }
     }
@@ -151,7 +152,8 @@ final class ReleaseWriter {
     private void start(Revision.Builder revision, List<StackChange> changes, long previous) {
         // The unfinished updates of an earlier release, or of a user, now decide the result of this release.
         Set<String> changed = new TreeSet<>();
-        last.ifPresent(found -> changed.addAll(found.getRelease().getChangedServicesList()));
+        last.filter(found -> lastResult() == Result.IN_PROGRESS)
+                .ifPresent(found -> changed.addAll(found.getRelease().getChangedServicesList()));
         changes.stream()
                 .filter(change -> change.hasAfter()
                         || tx.services()

@@ -135,6 +135,7 @@ public final class StackOperations implements ControlMethods {
         StackValidator.check(stack, spec);
         Predicate<Key> dropped = request.prune() ? droppedBy(stack, spec) : key -> false;
         extensions.validate(store, spec.getServicesList(), isRemoved(stack, dropped), StackObjects.secretData(spec));
+        extensions.secrets().checkContent(store.localView(), spec.getServicesList(), StackObjects.secretData(spec));
         Predicate<Key> pruned = unlessPluginsUse(stack, spec, dropped);
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ false);
         List<ServiceSpec> withPorts = spec.getServicesList().stream()
@@ -238,7 +239,7 @@ public final class StackOperations implements ControlMethods {
     List<StackChange> rollback(
             String stack, long number, Requester by, boolean dryRun, Consumer<Transaction> firstChange) {
         RollbackPlan plan = RollbackPlan.of(store.unfilteredView(), stack, number);
-        StackSpec spec = plan.written();
+        StackSpec spec = extensions.secrets().withoutUnusableContent(store.localView(), plan.written());
         StackValidator.check(stack, spec);
         extensions.validateRollback(
                 store,
@@ -270,7 +271,7 @@ public final class StackOperations implements ControlMethods {
     public List<StackChange> restore(
             StackMembers saved, Requester by, boolean dryRun, Function<Transaction, List<StackChange>> lastChange) {
         StackRestoreWriter writer = new StackRestoreWriter(saved);
-        StackSpec spec = writer.objects();
+        StackSpec spec = extensions.secrets().withoutUnusableContent(store.localView(), writer.objects());
         if (!saved.stack().equals(StackMembers.ANY_STACK)) {
             extensions.validate(
                     store,
@@ -280,7 +281,7 @@ public final class StackOperations implements ControlMethods {
         }
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ true);
         return DryRunAbort.update(store, dryRun, tx -> Stream.concat(
-                        writer.write(tx, prepared, serviceWriter, by).stream(), lastChange.apply(tx).stream())
+                        writer.write(tx, spec, prepared, serviceWriter, by).stream(), lastChange.apply(tx).stream())
                 .toList());
     }
 

@@ -44,15 +44,19 @@ record StackRestoreWriter(StackMembers saved) {
         return StackObjects.toSpec(objects);
     }
 
-    List<StackChange> write(Transaction tx, Consumer<StackDeployment> prepared, ServiceWriter services, Requester by) {
+    List<StackChange> write(
+            Transaction tx, StackSpec spec, Consumer<StackDeployment> prepared, ServiceWriter services, Requester by) {
         StackDeployment deployment = new StackDeployment(saved.stack(), tx, services, by);
         if (saved.stack().equals(StackMembers.ANY_STACK)) {
             return deployment.apply(
-                    prepared, withVersions(tx, deployment), key -> false, StackDeployment.Mode.DEPLOY_WITHOUT_RETRY);
+                    prepared,
+                    withVersions(tx, spec, deployment),
+                    key -> false,
+                    StackDeployment.Mode.DEPLOY_WITHOUT_RETRY);
         }
         ReleaseWriter release =
                 new ReleaseWriter(saved.stack(), tx, services.clock().instant());
-        StackSpec objects = withVersions(tx, deployment);
+        StackSpec objects = withVersions(tx, spec, deployment);
         Set<StackObjects.Key> kept = StackObjects.of(objects).keySet();
         List<StackChange> changes = deployment.apply(
                 prepared, objects, key -> key.isService() && !kept.contains(key), StackDeployment.Mode.ROLLBACK);
@@ -86,8 +90,7 @@ record StackRestoreWriter(StackMembers saved) {
     }
 
     /** Gives each service the content that the service had, which may be older than the newest content. */
-    private StackSpec withVersions(Transaction tx, StackDeployment deployment) {
-        StackSpec objects = objects();
+    private StackSpec withVersions(Transaction tx, StackSpec objects, StackDeployment deployment) {
         return objects.toBuilder()
                 .clearServices()
                 .addAllServices(objects.getServicesList().stream()

@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
@@ -28,6 +29,8 @@ public final class BackupSettingsWriter {
 
     private static final List<BackupSetting> SETTINGS =
             List.copyOf(EnumSet.complementOf(EnumSet.of(BackupSetting.UNRECOGNIZED)));
+
+    private static final int MAX_FORMER_USERS = 40;
 
     private final View view;
     private final StackScope scope;
@@ -91,7 +94,7 @@ public final class BackupSettingsWriter {
                         .build()
                 : declared;
         VolumeBackupPolicy policy = rollback ? DeletionRules.keepingRetention(stored, merged) : merged;
-        Optional<String> refused = scope.isLimited() && !created ? findWeakening(stored, policy) : Optional.empty();
+        Optional<String> refused = scope.isLimited() && !created ? findWeakening(volume, policy) : Optional.empty();
         if (rollback) {
             // Another user may have written the earlier commands, which must not get the rights of an admin.
             return refused.isPresent()
@@ -127,7 +130,8 @@ public final class BackupSettingsWriter {
                 .orElse(true);
     }
 
-    private static Optional<String> findWeakening(VolumeBackupPolicy stored, VolumeBackupPolicy next) {
+    private Optional<String> findWeakening(Volume volume, VolumeBackupPolicy next) {
+        VolumeBackupPolicy stored = volume.getSpec().getBackup();
         boolean hasRules = !stored.getSchedule().isEmpty() || !DeletionRules.keepsAll(stored);
         if (next.getExclude() && !stored.getExclude()) {
             return Optional.of("exclude an existing volume from the backups of the swarm");
@@ -143,8 +147,12 @@ public final class BackupSettingsWriter {
         return SETTINGS.stream()
                 .filter(setting ->
                         setting != BackupSetting.BACKUP_SETTING_KEEP && isSet(setting, stored) && !isSet(setting, next))
+                .filter(setting -> !new BackupRights(view, volume)
+                        .userOf(setting)
+                        .map(BackupSettingUser::getId)
+                        .equals(caller.map(BackupSettingUser::getId)))
                 .findFirst()
-                .map(setting -> "remove the mode stop or a command from a volume's backups");
+                .map(setting -> "remove another user's mode stop or command from a volume's backups");
     }
 
     private Volume write(
@@ -158,7 +166,10 @@ public final class BackupSettingsWriter {
         changed.getBackupBuilder().clearUsers();
         // An older leader would change a setting and keep its user.
         if (new FeatureLevelCheck(view).supports(FeatureLevel.SAFETY_RULES)) {
-            changed.getBackupBuilder().addAllUsers(users(volume, policy, named, user));
+            changed.getBackupBuilder()
+                    .addAllUsers(users(volume, policy, named, user))
+                    .clearFormerUsers()
+                    .addAllFormerUsers(formerUsers(volume, policy));
         }
         return changed.build();
     }
@@ -180,12 +191,32 @@ public final class BackupSettingsWriter {
                             .equals(value(setting, volume.getSpec().getBackup()))) {
                 new BackupRights(view, volume).userOf(setting).ifPresent(users::add);
             } else if (isSet(setting, policy)) {
-                (named.test(setting) ? caller : user)
+                (named.test(setting) ? caller : user.or(() -> formerUser(volume, setting, policy)))
                         .ifPresent(present -> users.add(
                                 present.toBuilder().setSetting(setting).build()));
             }
         }
         return users;
+    }
+
+    private static List<BackupSettingUser> formerUsers(Volume volume, VolumeBackupPolicy next) {
+        VolumeBackupPolicy stored = volume.getSpec().getBackup();
+        Stream<BackupSettingUser> replaced = volume.getBackup().getUsersList().stream()
+                .filter(user -> !value(user.getSetting(), stored).equals(value(user.getSetting(), next)))
+                .map(user -> user.toBuilder().setSettings(stored).build());
+        return Stream.concat(replaced, volume.getBackup().getFormerUsersList().stream())
+                .distinct()
+                .limit(MAX_FORMER_USERS)
+                .toList();
+    }
+
+    private static Optional<BackupSettingUser> formerUser(
+            Volume volume, BackupSetting setting, VolumeBackupPolicy policy) {
+        return volume.getBackup().getFormerUsersList().stream()
+                .filter(user -> user.getSetting() == setting
+                        && value(setting, user.getSettings()).equals(value(setting, policy)))
+                .findFirst()
+                .map(user -> user.toBuilder().clearSettings().build());
     }
 
     private static Volume.Builder withPolicy(Volume volume, VolumeBackupPolicy policy) {
