@@ -19,7 +19,8 @@ public record S3Server(VirtualHost host, BackgroundProcess process) implements A
                 {"identities": [{"name": "skep", "actions": ["Admin", "Read", "Write", "List"],
                   "credentials": [{"accessKey": "skep", "secretKey": "s3-secret-key"}]}]}
                 """);
-        String script = "exec >%s 2>&1 weed server -ip=%s -dir=%s -s3 -s3.config=%s"
+        // The server has sockets with fixed names in /tmp, through which the servers of parallel tests would connect.
+        String script = "mount -t tmpfs tmpfs /tmp && exec >%s 2>&1 weed server -ip=%s -dir=%s -s3 -s3.config=%s"
                         .formatted(
                                 home.resolve("weed.log"),
                                 host.address(),
@@ -29,7 +30,8 @@ public record S3Server(VirtualHost host, BackgroundProcess process) implements A
                 + " -master.telemetry=false -master.volumeSizeLimitMB=64 -volume.max=50 -volume.minFreeSpace=0";
         return new S3Server(
                 host,
-                BackgroundProcess.start(host.command(BackgroundProcess.killedOnEof(List.of("sh", "-c", script)))));
+                BackgroundProcess.start(host.command(
+                        BackgroundProcess.killedOnEof(List.of("unshare", "--mount", "sh", "-c", script)))));
     }
 
     public String location() {
