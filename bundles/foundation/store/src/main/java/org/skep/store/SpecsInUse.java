@@ -17,6 +17,7 @@ public final class SpecsInUse {
     public static boolean isUnfinished(Service service) {
         UpdateState state = service.getUpdateStatus().getState();
         return service.hasRetainedSpec()
+                || CheckedUpdates.isUnpromoted(service)
                 || service.hasPreviousSpec() && (state == UpdateState.UPDATING || state == UpdateState.PAUSED);
     }
 

@@ -108,11 +108,27 @@ final class ReleaseUndo {
                 written.put(key, old instanceof ServiceSpec spec ? service(key, spec, keepsManualUpdates) : old);
             }
         });
+        if (fromFiles) {
+            addUsersOfContent(written);
+        }
         return new Plan(
                 written,
                 after.keySet().stream()
                         .filter(key -> !before.containsKey(key) && isAsReleased(key))
                         .collect(Collectors.toSet()));
+    }
+
+    /** Files have no versions, so they do not show that new content has changed a service. */
+    private void addUsersOfContent(Map<Key, Message> written) {
+        serving.forEach((key, object) -> {
+            if (object instanceof ServiceSpec current && !after.containsKey(key)) {
+                ServiceSpec restored = ContentKind.withAllVersions(
+                        current, (kind, use) -> written.containsKey(new Key(kind.noun(), use.name())) ? "" : use.id());
+                if (!restored.equals(current)) {
+                    written.put(key, restored);
+                }
+            }
+        });
     }
 
     /** Whether no user has removed the object, created the object again, or replaced its content. */

@@ -3,6 +3,7 @@ package org.skep.control.server.stack;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +87,7 @@ final class StackObjects {
                         withNetworkNames(RollbackTarget.serving(view, service).getSpec(), view))
                 // The command of a one-off service must not run again.
                 .filter(spec -> !spec.getAnnotations().containsLabels(Stacks.ONE_OFF_LABEL))
+                .sorted(Comparator.comparing(spec -> spec.getAnnotations().getName()))
                 .forEach(stack::addServices);
         return of(stack.build());
     }
