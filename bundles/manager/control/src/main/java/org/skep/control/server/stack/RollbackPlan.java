@@ -34,12 +34,13 @@ record RollbackPlan(long revision, String commit, StackSpec files, StackSpec wri
                     .filter(key -> !files.containsKey(key) && !key.isContent())
                     .collect(Collectors.toSet());
         } else {
+            ReleaseUndo.Plan undo = new ReleaseUndo(view, history, number).rollback();
             // Restore missing objects if the user named the revision, or if only that revision has the objects.
             Set<Key> newest = StackObjects.of(history.newest().getStack()).keySet();
             written.keySet()
-                    .removeIf(
-                            key -> existing.contains(key) || number == 0 && (newest.contains(key) || key.isService()));
-            ReleaseUndo.Plan undo = new ReleaseUndo(view, history, number).rollback();
+                    .removeIf(key -> !undo.written().containsKey(key)
+                            && (existing.contains(key) || number == 0 && (newest.contains(key) || key.isService())));
+
             if (history.isNewestServing(view)) {
                 StackObjects.toSpec(undo.written())
                         .getServicesList()

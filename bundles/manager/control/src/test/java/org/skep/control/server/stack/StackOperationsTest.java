@@ -496,7 +496,7 @@ class StackOperationsTest {
                 .containsExactly("UPDATE shop_web");
         assertThat(deploy(shop("two", more))).isNotEmpty();
         assertThat(describeChanges(stacks.rollback("shop", 2, ANN, false)))
-                .containsExactly("UPDATE shop_conf", "UPDATE shop_db restarts", "UPDATE shop_web restarts");
+                .containsExactly("UPDATE shop_conf", "UPDATE shop_web restarts", "UPDATE shop_db restarts");
     }
 
     @Test
@@ -521,7 +521,7 @@ class StackOperationsTest {
 
         assertThat(service("shop_db").getSpec().getReplicated().getReplicas()).isEqualTo(3);
         assertThat(describeChanges(stacks.rollback("shop", 3, ANN, false)))
-                .containsExactly("UPDATE shop_conf", "UPDATE shop_db restarts", "UPDATE shop_web restarts");
+                .containsExactly("UPDATE shop_conf", "UPDATE shop_web restarts", "UPDATE shop_db restarts");
     }
 
     @Test
