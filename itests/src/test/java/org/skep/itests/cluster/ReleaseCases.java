@@ -111,16 +111,16 @@ abstract class ReleaseCases extends SharedSwarmCases {
 
     private void keepsPasswordsWhileACanaryWaitsAndAfterItsAbort() {
         Set<String> tasks = swarm.awaitRunning("shop_web", 3);
-        String protect = "service update -d shop_web --route-add " + FaultySite.NAME + "/%s:80,auth=secret:users";
-        assertThat(client.skep(protect.formatted("before")).expect(1).err()).contains("no such secret: users");
+        String protect = "service update -d shop_web --route-add " + FaultySite.NAME + "/%s:80,auth=secret:admins";
+        assertThat(client.skep(protect.formatted("before")).expect(1).err()).contains("no such secret: admins");
         client.skepd()
                 .shell()
-                .run("secret create users -", "ann:password", Duration.ofMinutes(1))
+                .run("secret create admins -", "ann:password", Duration.ofMinutes(1))
                 .expectSuccess();
         client.skep(protect.formatted("before")).expectSuccess();
 
         deploy("", FaultySite.stack(5, 0, "canary: 1, canary-weight: 0")).expectSuccess();
-        assertThat(client.skep("secret rm users").expect(1).err()).contains("in use by route");
+        assertThat(client.skep("secret rm admins").expect(1).err()).contains("in use by route");
         client.skep(protect.formatted("during")).expectSuccess();
         awaitProtected();
 

@@ -36,6 +36,10 @@ abstract class RouteTrafficCases extends SharedSwarmCases {
     void everyManagerShowsWhichSiteFailsAndKeepsItsHistory() {
         VirtualHost leader = swarm.leader();
         VirtualHost follower = swarm.followers().get(0);
+        leader.skepd()
+                .shell()
+                .run("secret create users -", "ann:first", SwarmFixture.TIMEOUT)
+                .expectSuccess();
         swarm.skep("service create --detach --name web --route " + SITE + ":80,tls=off" + " --route " + SITE
                 + "/cgi-bin:80,auth=secret:users web:v1");
         hosts.all()
@@ -75,11 +79,11 @@ abstract class RouteTrafficCases extends SharedSwarmCases {
     }
 
     private void checksThePassword(VirtualHost node) {
-        assertThat(status(node, "/cgi-bin/who")).as("without the secret").isEqualTo("503");
+        assertThat(node.skep("secret rm users").expect(1).err()).contains("in use by route");
         node.skepd()
                 .shell()
                 .run(
-                        "secret create users -",
+                        "secret update users -",
                         "ann:hunter2\r\nbob:$apr1$jdKYCiPJ$wU6iuU61dz1pUUcMtrM6I1\r\n",
                         SwarmFixture.TIMEOUT)
                 .expectSuccess();
