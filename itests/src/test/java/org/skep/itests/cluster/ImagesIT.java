@@ -153,7 +153,9 @@ class ImagesIT {
 
         buildAndDeploy("two", "").expectSuccess();
         awaitOnWorker("shop_web", "cat /version", "two");
-        assertThat(manager.skep("image rm " + image).expect(1).err()).contains("an earlier revision");
+        eventually(
+                "the release has ended",
+                () -> manager.skep("image rm " + image).expect(1).err().contains("an earlier revision"));
     }
 
     /** Writes the project with its own Git files and secret, as a new clone would have them. */
@@ -187,6 +189,8 @@ class ImagesIT {
         assertThat(swarm.skep("image ls --format {{.Image}}={{.Source}}")).contains("/init-server:latest=aaaaaaa");
 
         deployClone(hosts.get(3), "b", "-d --build").expectSuccess();
+        // "docker system df" fails while the engine extracts an image.
+        swarm.skep("service wait --for updated init_server");
         assertThat(manager.engine().docker("system", "df", "-v").expectSuccess())
                 .contains("exec.cachemount");
         assertThat(hosts.get(3).engine().docker("system", "df", "-v").expectSuccess())

@@ -1,11 +1,18 @@
 package org.skep.store;
 
+import java.time.Instant;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.Times;
+import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.UpdateStatus.UpdateState;
+import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 
@@ -31,6 +38,43 @@ public final class SpecsInUse {
         return service.hasRetainedSpec()
                 || CheckedUpdates.isUnpromoted(service)
                 || service.getUpdateStatus().getImage().getMissing();
+    }
+
+    /**
+     * Whether all tasks have run the current specification for the monitoring period. Commands return then, possibly
+     * before the leader ends the update.
+     */
+    public static boolean hasTakenOver(View view, Service service) {
+        UpdateConfig config = service.getSpec().getUpdate();
+        Instant latestStart = Instant.now()
+                .minus(Times.duration((config.hasMonitor() ? config : ServiceDefaults.UPDATE).getMonitor()));
+        return !keepsOldTasks(service)
+                && !service.getUpdateStatus().hasChecks()
+                && view.tasks().ofService(service.getId()).stream()
+                        .filter(task -> task.getDesiredStateValue() <= TaskState.RUNNING_VALUE)
+                        .allMatch(task -> task.getStatus().getState() == TaskState.RUNNING
+                                && !Times.instant(task.getStatus().getRunningSince())
+                                        .isAfter(latestStart)
+                                && !Outdated.test(task, service, view.nodes()::get));
+    }
+
+    /** Whether a stack's newest revision serves. A command may return shortly before the leader records the success. */
+    public static boolean isServing(View view, Revision revision) {
+        StackRelease release = revision.getRelease();
+        if (revision.getRollbackTo() != 0
+                || release.getResult() == StackRelease.Result.SUCCEEDED
+                || !revision.hasRelease()) {
+            return true;
+        }
+        Set<UpdateState> rolledBack =
+                Set.of(UpdateState.ROLLBACK_STARTED, UpdateState.ROLLBACK_PAUSED, UpdateState.ROLLBACK_COMPLETED);
+        return release.getResult() == StackRelease.Result.IN_PROGRESS
+                && !revision.getStack().getRollbackOnFailure()
+                && release.getChangedServicesList().stream()
+                        .flatMap(name -> view.services().named(name).stream())
+                        .allMatch(service -> hasTakenOver(view, service)
+                                && !rolledBack.contains(
+                                        service.getUpdateStatus().getState()));
     }
 
     /** Returns the service with the specification that was serving when its unfinished update began. */
@@ -68,7 +112,16 @@ public final class SpecsInUse {
     /** Returns the specifications whose objects must not be removed. */
     public static Stream<ServiceSpec> required(View view) {
         return Stream.concat(
-                view.services().all().stream().flatMap(SpecsInUse::required), ofUnsuccessfulReleases(view));
+                view.services().all().stream()
+                        .flatMap(
+                                service -> mayReturn(view, service) ? required(service) : Stream.of(service.getSpec())),
+                ofUnsuccessfulReleases(view));
+    }
+
+    private static boolean mayReturn(View view, Service service) {
+        return isUnfinished(service)
+                && (service.getSpec().getUpdate().getFailureAction() == UpdateConfig.FailureAction.ROLLBACK
+                        || !hasTakenOver(view, service));
     }
 
     /** Also returns the specification that the rollback of a completed update restores. */
@@ -85,10 +138,7 @@ public final class SpecsInUse {
 
     /** Returns the specifications that the rollbacks of unsuccessful releases restore. They name their networks. */
     public static Stream<ServiceSpec> ofUnsuccessfulReleases(View view) {
-        return ofReleases(
-                view,
-                revision -> revision.getRollbackTo() == 0
-                        && revision.getRelease().getResult() != StackRelease.Result.SUCCEEDED);
+        return ofReleases(view, revision -> !isServing(view, revision));
     }
 
     /** The history outlasts a stack that Docker's client removes service by service. */

@@ -1,16 +1,10 @@
 package org.skep.control.server.service;
 
-import java.time.Instant;
 import java.util.function.UnaryOperator;
 import org.skep.control.server.content.ContentKind;
 import org.skep.protocol.Service;
-import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.TaskState;
-import org.skep.protocol.Times;
-import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.UpdateStatus;
-import org.skep.protocol.placement.Outdated;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -52,25 +46,7 @@ public final class RollbackTarget {
     }
 
     public static boolean isPending(View view, Service service) {
-        return SpecsInUse.isUnfinished(service) && !hasTakenOver(view, service);
-    }
-
-    /**
-     * Whether all tasks have run the current specification for the monitoring period. Commands return then, possibly
-     * before the leader ends the update.
-     */
-    public static boolean hasTakenOver(View view, Service service) {
-        UpdateConfig config = service.getSpec().getUpdate();
-        Instant latestStart = Instant.now()
-                .minus(Times.duration((config.hasMonitor() ? config : ServiceDefaults.UPDATE).getMonitor()));
-        return !SpecsInUse.keepsOldTasks(service)
-                && !service.getUpdateStatus().hasChecks()
-                && view.tasks().ofService(service.getId()).stream()
-                        .filter(task -> task.getDesiredStateValue() <= TaskState.RUNNING_VALUE)
-                        .allMatch(task -> task.getStatus().getState() == TaskState.RUNNING
-                                && !Times.instant(task.getStatus().getRunningSince())
-                                        .isAfter(latestStart)
-                                && !Outdated.test(task, service, view.nodes()::get));
+        return SpecsInUse.isUnfinished(service) && !SpecsInUse.hasTakenOver(view, service);
     }
 
     static void set(Service.Builder changed, Service target) {

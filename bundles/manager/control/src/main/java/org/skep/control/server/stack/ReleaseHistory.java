@@ -6,14 +6,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.skep.api.SkepException;
-import org.skep.control.server.service.RollbackTarget;
-import org.skep.control.status.ServiceState;
 import org.skep.control.support.ControlErrors;
 import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.revision.Revision;
-import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.revision.StackRelease.Result;
 import org.skep.store.Revisions;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** The revisions of a stack that has at least one revision. */
@@ -64,19 +62,8 @@ record ReleaseHistory(String stack, List<Revision> newestFirst) {
                                 + newestFirst.get(newestFirst.size() - 1).getNumber() + " to " + newest().getNumber()));
     }
 
-    /** Whether the newest revision serves. A command may return shortly before the leader records the success. */
     boolean isNewestServing(View view) {
-        StackRelease release = newest().getRelease();
-        if (newest().getRollbackTo() != 0 || release.getResult() == Result.SUCCEEDED || !newest().hasRelease()) {
-            return true;
-        }
-        return release.getResult() == Result.IN_PROGRESS
-                && !newest().getStack().getRollbackOnFailure()
-                && release.getChangedServicesList().stream()
-                        .flatMap(name -> view.services().named(name).stream())
-                        .allMatch(service -> RollbackTarget.hasTakenOver(view, service)
-                                && !ServiceState.isRollback(
-                                        service.getUpdateStatus().getState()));
+        return SpecsInUse.isServing(view, newest());
     }
 
     List<StackRevision> rows() {
