@@ -7,6 +7,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.revision.ReleaseRecord;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackSpec;
@@ -158,6 +159,16 @@ public final class Revisions {
         Revision.Builder dated = revision.toBuilder();
         dated.getMetaBuilder().setCreatedAt(revision.getOriginallyCreatedAt());
         return dated.build();
+    }
+
+    /** Leaves the stack's newest release with nothing to roll back to, and frees the objects of its record. */
+    public static void emptyRecord(Transaction tx, String stack) {
+        of(tx, ofStack(stack)).stream()
+                .filter(Revision::hasRecord)
+                .map(revision -> tx.revisions().get(revision.getId()).orElseThrow())
+                .forEach(stored -> tx.update(stored.toBuilder()
+                        .setRecord(ReleaseRecord.getDefaultInstance())
+                        .build()));
     }
 
     /** Deletes all revisions of a service or stack. */

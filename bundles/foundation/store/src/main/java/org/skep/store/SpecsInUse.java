@@ -141,14 +141,9 @@ public final class SpecsInUse {
         return ofReleases(view, revision -> !isServing(view, revision));
     }
 
-    /** The history outlasts a stack that Docker's client removes service by service. */
     private static Stream<ServiceSpec> ofReleases(View view, Predicate<Revision> filter) {
-        Predicate<ServiceSpec> exists =
-                spec -> view.services().named(spec.getAnnotations().getName()).isPresent();
         return Revisions.ofAllStacks(view).stream()
-                .filter(revision -> revision.getRecord().getRevision() != 0 && filter.test(revision))
-                .filter(revision ->
-                        revision.getStack().getServicesList().stream().anyMatch(exists))
+                .filter(revision -> revision.hasRecord() && filter.test(revision))
                 .flatMap(revision -> revision.getRecord().getBefore().getServicesList().stream());
     }
 }

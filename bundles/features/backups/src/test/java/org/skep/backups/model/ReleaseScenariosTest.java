@@ -439,4 +439,16 @@ class ReleaseScenariosTest {
                 .extracting(BackupSettingUser::getName)
                 .containsExactly(LIMITED);
     }
+
+    @Test
+    void removalOfAllServicesEndsTheRecordOfAFailedRelease() throws InterruptedException {
+        deploy(FIRST.with(Key.AGENT, "agent"));
+        deploy(FIRST.with(Key.IMAGE, "crash2"));
+        LeaderStub limited = shop.as(LIMITED);
+        limited.call(leader -> leader.removeService(LeaderStub.reference(WEB)));
+        limited.call(leader -> leader.removeConfig(LeaderStub.reference("shop_job")));
+        limited.call(leader -> leader.createConfig(ShopFiles.stack(FIRST).getConfigs(1)));
+
+        assertRefused("NO_SUCH_REVISION", "nothing to roll back to", this::rollBack);
+    }
 }

@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.Stacks;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
@@ -225,7 +226,16 @@ public final class ServiceOperations implements ControlMethods {
 
     public void remove(String reference) {
         store.update(tx -> {
-            ServiceWriter.remove(tx, find(tx, reference));
+            Service service = find(tx, reference);
+            ServiceWriter.remove(tx, service);
+            // Docker's client removes a stack service by service, and then removes its secrets and networks.
+            String stack = Stacks.nameOf(service.getSpec().getAnnotations());
+            if (!stack.isEmpty()
+                    && tx.services().all().stream()
+                            .noneMatch(other ->
+                                    stack.equals(Stacks.nameOf(other.getSpec().getAnnotations())))) {
+                Revisions.emptyRecord(tx, stack);
+            }
             return null;
         });
     }
