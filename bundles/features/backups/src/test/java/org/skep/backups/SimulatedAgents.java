@@ -170,6 +170,7 @@ public final class SimulatedAgents implements NodeRequestBroker {
     public MessageSink<ToNode> ask(String nodeId, ReachRequest request, MessageSink<FromNode> responses) {
         FromNode.Builder response = FromNode.newBuilder();
         switch (request.getWhatCase()) {
+            case IMAGE_PULL -> response.getImagePullBuilder();
             case VOLUME_QUERY ->
                 request.getVolumeQuery().getNamesList().forEach(volume -> response.getVolumeReportBuilder()
                         .putVolumes(volume, describe(nodeId, volume)));

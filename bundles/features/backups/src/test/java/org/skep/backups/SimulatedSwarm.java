@@ -188,7 +188,7 @@ public final class SimulatedSwarm implements AutoCloseable {
     }
 
     private void startLeader() {
-        Orchestrator orchestrator = new Orchestrator(store, loops);
+        Orchestrator orchestrator = new Orchestrator(store, loops, agents);
         Allocator allocator = new Allocator(store, loops);
         Scheduler scheduler = new Scheduler(store, loops);
         VolumeController data = new VolumeController(store, loops, agents);

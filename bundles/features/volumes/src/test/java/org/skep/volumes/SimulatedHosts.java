@@ -198,6 +198,7 @@ final class SimulatedHosts implements NodeRequestBroker {
         }
         FromNode.Builder response = FromNode.newBuilder();
         switch (request.getWhatCase()) {
+            case IMAGE_PULL -> response.getImagePullBuilder();
             case VOLUME_QUERY ->
                 response.getVolumeReportBuilder().putVolumes(VOLUME, report(host, nodeId, request.getVolumeQuery()));
             case VOLUME -> response.setVolume(delete(host, request.getVolume()));

@@ -107,7 +107,7 @@ final class VolumeSwarm implements AutoCloseable {
     }
 
     private void startLeader() {
-        Orchestrator orchestrator = new Orchestrator(store, loops);
+        Orchestrator orchestrator = new Orchestrator(store, loops, hosts);
         Allocator allocator = new Allocator(store, loops);
         Scheduler scheduler = new Scheduler(store, loops);
         VolumeController data = new VolumeController(store, loops, hosts);

@@ -27,6 +27,11 @@ import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.extension.PluginTransaction;
+import org.skep.protocol.reach.FromNode;
+import org.skep.protocol.reach.ReachRequest;
+import org.skep.protocol.reach.ToNode;
+import org.skep.protocol.session.Inbox;
+import org.skep.protocol.session.MessageSink;
 import org.skep.scheduler.Scheduler;
 import org.skep.store.Proposer;
 import org.skep.store.testing.ManualLoops;
@@ -132,7 +137,7 @@ final class TestManager {
         consensus.setLeading(true);
         store.gainLeadership();
         managerStore.bindProposer(leadership);
-        Orchestrator orchestrator = new Orchestrator(store, loops);
+        Orchestrator orchestrator = new Orchestrator(store, loops, TestManager::pullImage);
         Allocator allocator = new Allocator(store, loops);
         Scheduler scheduler = new Scheduler(store, loops);
         orchestrator.start();
@@ -153,5 +158,14 @@ final class TestManager {
     void stopLeaderComponents() {
         leaderShutdown.forEach(Runnable::run);
         leaderShutdown.clear();
+    }
+
+    /** The simulated nodes have all images. */
+    private static MessageSink<ToNode> pullImage(String nodeId, ReachRequest request, MessageSink<FromNode> responses) {
+        FromNode.Builder response = FromNode.newBuilder();
+        response.getImagePullBuilder();
+        responses.take(response.build());
+        responses.end();
+        return new Inbox<>();
     }
 }

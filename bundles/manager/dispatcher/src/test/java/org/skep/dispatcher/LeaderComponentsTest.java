@@ -25,6 +25,7 @@ import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.Version;
+import org.skep.protocol.session.Inbox;
 import org.skep.scheduler.Scheduler;
 import org.skep.store.Kind;
 import org.skep.store.loop.Loops;
@@ -50,7 +51,7 @@ class LeaderComponentsTest {
     }
 
     private void startLeader(Loops on) {
-        new Orchestrator(store, on).start();
+        new Orchestrator(store, on, (node, request, responses) -> new Inbox<>()).start();
         new Allocator(store, on).start();
         new Scheduler(store, on).start();
         LeaderDispatcher dispatcher = new LeaderDispatcher(store, on, new SwarmMembership("n1", "cluster"));

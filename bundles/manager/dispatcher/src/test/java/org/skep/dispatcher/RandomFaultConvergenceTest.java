@@ -37,6 +37,7 @@ import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.Version;
+import org.skep.protocol.session.Inbox;
 import org.skep.scheduler.Scheduler;
 import org.skep.store.Kind;
 import org.skep.store.testing.ManualLoops;
@@ -90,7 +91,7 @@ class RandomFaultConvergenceTest {
     private void startLeader() {
         leadersLoops = new ManualLoops();
         leadersLoops.advance(Duration.between(leadersLoops.now(), loops.now()));
-        new Orchestrator(store, leadersLoops).start();
+        new Orchestrator(store, leadersLoops, (node, request, responses) -> new Inbox<>()).start();
         new Allocator(store, leadersLoops).start();
         new Scheduler(store, leadersLoops).start();
         dispatcher = new LeaderDispatcher(store, leadersLoops, new SwarmMembership("n1", "cluster"));

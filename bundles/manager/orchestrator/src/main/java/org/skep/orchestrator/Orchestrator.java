@@ -1,7 +1,6 @@
 package org.skep.orchestrator;
 
 import java.util.EnumSet;
-import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -9,6 +8,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.osgi.service.condition.Condition;
 import org.skep.api.node.Roles;
+import org.skep.orchestrator.update.UpdateSupervisor;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Kind;
 import org.skep.store.Store;
@@ -23,21 +23,12 @@ public final class Orchestrator {
 
     private final Store store;
     private final Loop loop;
-    private final Optional<NodeRequestBroker> broker;
+    private final UpdateSupervisor updater;
     private StoreLoop storeLoop;
 
     @Activate
     public Orchestrator(@Reference Store store, @Reference Loops loops, @Reference NodeRequestBroker broker) {
-        this(store, loops, Optional.of(broker));
-    }
-
-    /** For simulated nodes, which have all images. */
-    public Orchestrator(Store store, Loops loops) {
-        this(store, loops, Optional.empty());
-    }
-
-    private Orchestrator(Store store, Loops loops, Optional<NodeRequestBroker> broker) {
-        this.broker = broker;
+        updater = new UpdateSupervisor(store, broker);
         this.store = store;
         loop = loops.open("skep-orchestrator");
     }
@@ -48,12 +39,13 @@ public final class Orchestrator {
                 loop,
                 store,
                 EnumSet.of(Kind.TASK, Kind.SERVICE, Kind.NODE, Kind.CLUSTER, Kind.VOLUME),
-                new OrchestratorLoop(store, broker));
+                new OrchestratorLoop(store, updater));
     }
 
     @Deactivate
     public void close() {
         storeLoop.close();
         loop.close();
+        updater.clear();
     }
 }

@@ -1,12 +1,11 @@
 package org.skep.orchestrator;
 
 import java.util.List;
-import java.util.Optional;
 import org.skep.orchestrator.reaper.TaskReaper;
 import org.skep.orchestrator.replicated.TaskMover;
 import org.skep.orchestrator.restart.DelayedStartReconciler;
 import org.skep.orchestrator.update.PreStartReconciler;
-import org.skep.protocol.session.NodeRequestBroker;
+import org.skep.orchestrator.update.UpdateSupervisor;
 import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;
@@ -21,12 +20,12 @@ final class OrchestratorLoop implements Reconciler {
 
     private final List<Reconciler> reconcilers;
 
-    OrchestratorLoop(Store store, Optional<NodeRequestBroker> broker) {
+    OrchestratorLoop(Store store, UpdateSupervisor updater) {
         reconcilers = List.of(
                 new DelayedStartReconciler(store),
                 new TaskMover(store),
                 new PreStartReconciler(store),
-                new ServiceReconciler(store, broker),
+                new ServiceReconciler(store, updater),
                 // The constraint enforcer must follow the service reconciler, which starts the updates that the
                 // enforcer checks for.
                 new ConstraintEnforcer(store),

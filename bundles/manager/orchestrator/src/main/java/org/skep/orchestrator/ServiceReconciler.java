@@ -29,7 +29,6 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;
@@ -54,9 +53,9 @@ final class ServiceReconciler implements Reconciler {
     private Timers timers;
     private boolean waitingForRoom;
 
-    ServiceReconciler(Store store, Optional<NodeRequestBroker> broker) {
+    ServiceReconciler(Store store, UpdateSupervisor updater) {
         this.store = store;
-        this.updater = new UpdateSupervisor(store, broker);
+        this.updater = updater;
         orchestratorsByMode.put(ModeCase.REPLICATED, new ReplicatedOrchestrator());
         orchestratorsByMode.put(ModeCase.GLOBAL, new GlobalOrchestrator());
         orchestratorsByMode.put(ModeCase.REPLICATED_JOB, new ReplicatedJobOrchestrator());

@@ -50,7 +50,7 @@ public final class RandomClusterSimulation {
                 .setSpec(NodeSpec.getDefaultInstance())
                 .setStatus(NodeStatus.newBuilder().setState(NodeStatus.State.READY))
                 .build()));
-        leader = new Orchestrator(store, loops);
+        leader = new Orchestrator(store, loops, new FakePulls());
         leader.start();
     }
 
@@ -100,7 +100,7 @@ public final class RandomClusterSimulation {
 
     public void changeLeader() {
         leader.close();
-        leader = new Orchestrator(store, loops);
+        leader = new Orchestrator(store, loops, new FakePulls());
         leader.start();
         loops.settle();
         check.run();

@@ -35,14 +35,14 @@ public final class UpdateSupervisor {
     private static final Duration SLOW_PULL_POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final Store store;
-    private final Optional<NodeRequestBroker> broker;
+    private final NodeRequestBroker broker;
     private final Map<String, ImagePreparation> images = new HashMap<>();
     private final Map<String, UpdateProgress> inProgress = new HashMap<>();
     private final Map<String, Timer> wakeups = new HashMap<>();
     private final Set<String> waitingForDependencies = new HashSet<>();
     private Timers timers;
 
-    public UpdateSupervisor(Store store, Optional<NodeRequestBroker> broker) {
+    public UpdateSupervisor(Store store, NodeRequestBroker broker) {
         this.broker = broker;
         this.store = store;
     }
@@ -170,10 +170,10 @@ public final class UpdateSupervisor {
                     .flatMap(slot -> slot.slot().activeTasks().stream())
                     .filter(TaskStates::isRunning)
                     .toList();
-            if (broker.isEmpty() || oldTasks.isEmpty()) {
+            if (oldTasks.isEmpty()) {
                 return true;
             }
-            images.put(service.getId(), new ImagePreparation(broker.get(), plan, oldTasks));
+            images.put(service.getId(), new ImagePreparation(broker, plan, oldTasks));
         }
         ImagePreparation.Progress image =
                 images.get(service.getId()).poll(plan, progress.settings().maxWait());

@@ -120,4 +120,14 @@ class ImagePreparationTest {
         assertThat(swarm.pulls.open).isEmpty();
         assertThat(swarm.tasks("web")).isEqualTo(oldTasks);
     }
+
+    @Test
+    void cancelsThePullsWhenTheLeaderStops() {
+        update(replicated("web", 1), "a");
+        assertThat(swarm.pulls.open).containsOnlyKeys("a");
+
+        swarm.stopLeader();
+
+        assertThat(swarm.pulls.open).isEmpty();
+    }
 }
