@@ -1,13 +1,16 @@
 package org.skep.store;
 
 import java.time.Instant;
-import java.util.Set;
+import java.util.Collection;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.skep.protocol.CheckedUpdates;
+import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateConfig;
@@ -66,15 +69,39 @@ public final class SpecsInUse {
                 || !revision.hasRelease()) {
             return true;
         }
-        Set<UpdateState> rolledBack =
-                Set.of(UpdateState.ROLLBACK_STARTED, UpdateState.ROLLBACK_PAUSED, UpdateState.ROLLBACK_COMPLETED);
         return release.getResult() == StackRelease.Result.IN_PROGRESS
                 && !revision.getStack().getRollbackOnFailure()
                 && release.getChangedServicesList().stream()
                         .flatMap(name -> view.services().named(name).stream())
-                        .allMatch(service -> hasTakenOver(view, service)
-                                && !rolledBack.contains(
-                                        service.getUpdateStatus().getState()));
+                        .allMatch(service -> hasAllTasks(view, service)
+                                && hasTakenOver(view, service)
+                                && !isRollback(service.getUpdateStatus().getState()));
+    }
+
+    /** Whether all replicas exist, or the job's execution has completed. */
+    private static boolean hasAllTasks(View view, Service service) {
+        ServiceSpec spec = service.getSpec();
+        Collection<Task> tasks = view.tasks().ofService(service.getId());
+        if (!service.hasJobStatus()) {
+            return tasks.stream()
+                            .filter(task -> task.getDesiredState() == TaskState.RUNNING)
+                            .count()
+                    >= spec.getReplicated().getReplicas();
+        }
+        List<Task> execution = tasks.stream()
+                .filter(task -> task.getDesiredStateValue() <= TaskState.COMPLETE_VALUE
+                        && task.getJobIteration().equals(service.getJobStatus().getJobIteration()))
+                .toList();
+        return OnDemandJobs.isOnDemand(spec)
+                || execution.size() >= spec.getReplicatedJob().getTotalCompletions()
+                        && execution.stream().allMatch(task -> task.getStatus().getState() == TaskState.COMPLETE);
+    }
+
+    public static boolean isRollback(UpdateState state) {
+        return switch (state) {
+            case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED -> true;
+            default -> false;
+        };
     }
 
     /** Returns the service with the specification that was serving when its unfinished update began. */
@@ -134,6 +161,16 @@ public final class SpecsInUse {
     public static Stream<ServiceSpec> restorable(View view) {
         return Stream.concat(
                 view.services().all().stream().flatMap(SpecsInUse::restorable), ofReleases(view, any -> true));
+    }
+
+    /** Also returns the specifications that a rollback to a named revision restores. */
+    public static Stream<ServiceSpec> inHistory(View view) {
+        return Stream.concat(
+                restorable(view),
+                view.revisions().all().stream()
+                        .flatMap(revision -> revision.hasSpec()
+                                ? Stream.of(revision.getSpec())
+                                : revision.getStack().getServicesList().stream()));
     }
 
     /** Returns the specifications that the rollbacks of unsuccessful releases restore. They name their networks. */

@@ -38,9 +38,17 @@ public final class StackChanges {
             Session session,
             WaitOptions.WaitAction wait)
             throws InterruptedException {
+        printWarnings(changes, session);
         List<String> steps = progressLines(changes);
         return waitOptions.printAndWait(
                 session, steps.isEmpty() ? "Stack " + stack + " has not changed" : String.join("\n", steps), wait);
+    }
+
+    public static void printWarnings(List<StackChange> changes, Session session) {
+        changes.stream()
+                .map(StackChange::getWarning)
+                .filter(warning -> !warning.isEmpty())
+                .forEach(warning -> session.err().println("WARNING! " + warning));
     }
 
     /** Returns one line for each changed object, in Docker's format. */

@@ -129,6 +129,7 @@ public final class SwarmRestore implements ShellCommand {
     private Outcome restoreObjects(Backup backup, Session session) throws InterruptedException {
         // Do a dry run first, to find the changes.
         List<StackChange> changes = control.backups().restore(backup, true, Requesters.of(session));
+        StackChanges.printWarnings(changes, session);
         Outcome preview = StackChanges.diffOutcome(changes);
         if (dryRun || !StackChanges.hasChanges(changes)) {
             return preview;

@@ -165,6 +165,7 @@ public final class StackRestore implements ShellCommand {
         }
         features.call(ImageBackups.class, "stack restore", images -> restoreImages(images, target, backup));
         List<StackChange> changes = control.backups().restoreStack(stack, objects, false, Requesters.of(session));
+        StackChanges.printWarnings(changes, session);
         StackChanges.progressLines(changes).forEach(line -> progress.show("", line));
         if (detach) {
             return Outcome.done();

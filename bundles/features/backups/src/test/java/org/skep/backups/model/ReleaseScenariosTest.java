@@ -40,6 +40,7 @@ import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.revision.StackRelease.Result;
+import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.BackupSettingUser;
 import org.skep.shell.commands.testing.FakeSession;
@@ -329,7 +330,7 @@ class ReleaseScenariosTest {
         deploy(FIRST);
         removal.run();
         limited.call(leader -> leader.createConfig(ShopFiles.stack(FIRST).getConfigs(1)));
-        assertRefused("NO_SUCH_VERSION", "shop_job", this::rollBack);
+        assertRefused("RESTRICTED_CONTENT", "shop_job", this::rollBack);
     }
 
     @Test
@@ -411,7 +412,9 @@ class ReleaseScenariosTest {
         shop.swarm.deploy(other);
 
         rollBack();
-        shop.restoreStack(ADMIN, STACK, backup);
+        assertThat(shop.restoreStack(ADMIN, STACK, backup))
+                .extracting(StackChange::getWarning)
+                .anyMatch(warning -> warning.startsWith("secret shop_secret keeps its current content: "));
 
         assertThat(shop.tasks("shop_api")).isEmpty();
         assertThat(shop.ingress.localView().secret("shop_secret").map(SecretValue::reveal))
@@ -450,5 +453,55 @@ class ReleaseScenariosTest {
         limited.call(leader -> leader.createConfig(ShopFiles.stack(FIRST).getConfigs(1)));
 
         assertRefused("NO_SUCH_REVISION", "nothing to roll back to", this::rollBack);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void rollbackToHostAccessRefusesTheSecretOfALimitedUser(int revision) throws InterruptedException {
+        StackSpec.Builder files = ShopFiles.stack(FIRST.with(Key.AGENT, "agent"));
+        files.getServicesBuilder(1)
+                .getTaskBuilder()
+                .getContainerBuilder()
+                .addSecretsBuilder()
+                .setSecretName("shop_secret");
+        deploy(ADMIN, files);
+        deploy(FIRST);
+        Runnable rollback = () -> shop.swarm.stacks.rollback(STACK, revision, Revisions.SWARM, false);
+
+        shop.updateContent(LIMITED, ContentMethods.SECRETS, "shop_secret", "script of ci");
+        assertRefused("RESTRICTED_CONTENT", "secret shop_secret", rollback::run);
+
+        shop.updateContent(ADMIN, ContentMethods.SECRETS, "shop_secret", "rotated");
+        rollback.run();
+        shop.swarm.settle();
+        assertThat(shop.tasks("shop_agent")).hasSize(1);
+    }
+
+    @Test
+    void namedRevisionWithHostAccessRefusesTheConfigOfALimitedUser() throws InterruptedException {
+        deploy(FIRST.with(Key.AGENT, "agent"));
+        deploy(FIRST);
+        deploy(FIRST.with(Key.IMAGE, "good2"));
+        shop.updateContent(LIMITED, ContentMethods.CONFIGS, "shop_job", "script of ci");
+
+        assertRefused(
+                "RESTRICTED_CONTENT",
+                "config shop_job",
+                () -> shop.swarm.stacks.rollback(STACK, 1, Revisions.SWARM, false));
+    }
+
+    @Test
+    void releaseServesOnlyAfterItsNewServiceAndItsJobHaveRun() throws InterruptedException {
+        for (boolean job : List.of(false, true)) {
+            deploy(FIRST);
+            ServiceSpec.Builder added = ShopFiles.service("shop_added", "added").clearUpdate();
+            if (job) {
+                added.getReplicatedJobBuilder().setMaxConcurrent(1).setTotalCompletions(1);
+            }
+            shop.deploy(ADMIN, ShopFiles.stack(FIRST).addServices(added), true, "");
+
+            assertThat(SpecsInUse.isServing(shop.swarm.view(), shop.history().get(0)))
+                    .isFalse();
+        }
     }
 }

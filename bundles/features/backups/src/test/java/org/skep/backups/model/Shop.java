@@ -152,7 +152,7 @@ final class Shop implements AutoCloseable {
         as(user).list(leader -> leader.rollbackStack(request), StackChangeList::getChangesList);
     }
 
-    void restoreStack(String user, String stack, BackupContent backup) {
+    List<StackChange> restoreStack(String user, String stack, BackupContent backup) {
         Backup objects = new RestoredState(new UnfinishedUpdates(backup).rollBack())
                 .forStack(stack, SimulatedSwarm.TARGET, swarm.view());
         RestoreObjectsRequest request = RestoreObjectsRequest.newBuilder()
@@ -161,7 +161,7 @@ final class Shop implements AutoCloseable {
                 .setStack(stack)
                 .setBy(by(user))
                 .build();
-        as(user).list(leader -> leader.restoreObjects(request), StackChangeList::getChangesList);
+        return as(user).list(leader -> leader.restoreObjects(request), StackChangeList::getChangesList);
     }
 
     Service web() {

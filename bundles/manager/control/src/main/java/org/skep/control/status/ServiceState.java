@@ -19,6 +19,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus;
+import org.skep.store.SpecsInUse;
 
 /**
  * Service status: how far a service has converged to its specification. The status depends only on the stored state and
@@ -189,14 +190,7 @@ public record ServiceState(
 
     /** Whether the last update is or was a rollback. */
     public boolean rolledBack() {
-        return isRollback(update());
-    }
-
-    public static boolean isRollback(UpdateStatus.UpdateState state) {
-        return switch (state) {
-            case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED -> true;
-            default -> false;
-        };
+        return SpecsInUse.isRollback(update());
     }
 
     /** Whether the service keeps its previous revision until the pre-start steps of a dependency have completed. */

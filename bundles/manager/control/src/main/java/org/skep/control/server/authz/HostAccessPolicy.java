@@ -1,6 +1,5 @@
 package org.skep.control.server.authz;
 
-import com.google.protobuf.Message;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,9 +10,6 @@ import org.skep.api.command.StackScope;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
-import org.skep.control.server.content.ContentKind;
-import org.skep.control.server.content.ContentReader;
-import org.skep.control.server.content.StoredContent;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Driver;
@@ -71,7 +67,7 @@ public record HostAccessPolicy(View view, StackScope scope) {
      * Describes the host access that the tasks of a service get, for an error message; empty if the tasks get no host
      * access.
      */
-    private Optional<String> findServiceAccess(ServiceSpec service) {
+    Optional<String> findServiceAccess(ServiceSpec service) {
         return findOwnAccess(service.getTask()).or(() -> findSharedVolume(volumesOf(service)));
     }
 
@@ -245,20 +241,6 @@ public record HostAccessPolicy(View view, StackScope scope) {
         if (!target.getSpec().equals(before.getSpec()) && !target.getSpec().equals(after.getSpec())) {
             checkService(caller, SpecsInUse.stable(before), target);
         }
-    }
-
-    /** Checks new content that a service with host access would receive in the rollback of another user's release. */
-    <T extends Message> void checkContent(Principal caller, ContentKind<T> kind, T object) {
-        StoredContent content = kind.read().apply(object);
-        String name = content.name().isEmpty() ? content.version().getName() : content.name();
-        SpecsInUse.ofUnsuccessfulReleases(view)
-                .filter(spec -> new ContentReader<>(kind, view).isUsedBy(spec, name))
-                .forEach(spec -> findServiceAccess(spec)
-                        .ifPresent(access -> caller.require(
-                                Permission.HOST_ACCESS,
-                                () -> "a rollback would give " + kind.noun() + " " + name + " to service "
-                                        + spec.getAnnotations().getName() + ", which has " + access
-                                        + ", so the change")));
     }
 
     /** Whether some users may change the tasks of the second specification, but not those of the first. */

@@ -25,12 +25,13 @@ public record OperatorTransaction(Transaction tx, Principal caller, StackScope s
     @Override
     public void create(Message object) {
         HostAccessPolicy policy = new HostAccessPolicy(tx, scope);
+        Message checked = object;
         if (object instanceof Service service) {
             policy.checkService(caller, Service.getDefaultInstance(), service);
         } else if (object instanceof Secret secret) {
-            policy.checkContent(caller, ContentKind.SECRET, secret);
+            checked = RestrictedContent.checkAndMark(policy, caller, ContentKind.SECRET, secret);
         } else if (object instanceof Config config) {
-            policy.checkContent(caller, ContentKind.CONFIG, config);
+            checked = RestrictedContent.checkAndMark(policy, caller, ContentKind.CONFIG, config);
         } else if (object instanceof Volume volume && policy.restrictsOperators()) {
             HostAccessPolicy.checkVolume(
                     caller, Names.of(volume), volume.getSpec().getDriver());
@@ -41,7 +42,7 @@ public record OperatorTransaction(Transaction tx, Principal caller, StackScope s
                     Names.of(network),
                     network.getSpec().getDriverConfig().getName());
         }
-        tx.create(object);
+        tx.create(checked);
     }
 
     @Override

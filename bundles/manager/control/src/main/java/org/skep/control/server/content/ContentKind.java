@@ -8,6 +8,7 @@ import org.skep.protocol.Config;
 import org.skep.protocol.ConfigReference;
 import org.skep.protocol.ConfigSpec;
 import org.skep.protocol.ContainerSpec;
+import org.skep.protocol.ContentVersion;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Secret;
 import org.skep.protocol.SecretReference;
@@ -147,7 +148,7 @@ public record ContentKind<T extends Message>(
         }
         Secret.Builder secret =
                 Secret.newBuilder().setId(content.id()).setMeta(content.meta()).setSpec(spec);
-        return content.version().getNumber() == 0
+        return content.version().equals(ContentVersion.getDefaultInstance())
                 ? secret.build()
                 : secret.setContentVersion(content.version()).build();
     }
@@ -160,7 +161,7 @@ public record ContentKind<T extends Message>(
         }
         Config.Builder config =
                 Config.newBuilder().setId(content.id()).setMeta(content.meta()).setSpec(spec);
-        return content.version().getNumber() == 0
+        return content.version().equals(ContentVersion.getDefaultInstance())
                 ? config.build()
                 : config.setContentVersion(content.version()).build();
     }

@@ -71,6 +71,11 @@ public record StoredContent(
         return new StoredContent(id, meta, annotations, other, templating, version, internal);
     }
 
+    public StoredContent withRestrictedAuthor() {
+        ContentVersion marked = version.toBuilder().setRestrictedAuthor(true).build();
+        return new StoredContent(id, meta, annotations, data, templating, marked, internal);
+    }
+
     public StoredContent withLabels(Map<String, String> labels) {
         Annotations other =
                 annotations.toBuilder().clearLabels().putAllLabels(labels).build();

@@ -1,6 +1,7 @@
 package org.skep.control.server.service;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,9 @@ import org.skep.control.plugin.PluginServices;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
+import org.skep.protocol.SecretSpec;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
@@ -70,23 +73,33 @@ public record PluginSecrets(PluginServices<SecretReferences> plugins) {
         });
     }
 
-    /** For a rollback or a restore: omits old content that no longer works, such as an expired certificate. */
-    public StackSpec withoutUnusableContent(View view, StackSpec stack) {
-        return stack.toBuilder()
-                .clearSecrets()
-                .addAllSecrets(stack.getSecretsList().stream()
-                        .filter(secret -> {
-                            String name = secret.getAnnotations().getName();
-                            try {
-                                checkContent(view, stack.getServicesList(), Map.of(name, secret.getData()));
-                                return true;
-                            } catch (SkepException e) {
-                                return !e.code().equals(UNUSABLE)
-                                        || stored(view, name).isEmpty();
-                            }
-                        })
-                        .toList())
-                .build();
+    /** The objects that a rollback or a restore writes, and a warning for each secret whose old content no longer works. */
+    public record Restorable(StackSpec stack, List<StackChange> warnings) {}
+
+    /** Omits old content that no longer works, such as an expired certificate, unless the secret has no other content. */
+    public Restorable withoutUnusableContent(View view, StackSpec stack) {
+        StackSpec.Builder usable = stack.toBuilder().clearSecrets();
+        List<StackChange> warnings = new ArrayList<>();
+        for (SecretSpec secret : stack.getSecretsList()) {
+            String name = secret.getAnnotations().getName();
+            boolean keepsCurrent = false;
+            try {
+                checkContent(view, stack.getServicesList(), Map.of(name, secret.getData()));
+            } catch (SkepException e) {
+                keepsCurrent = e.code().equals(UNUSABLE) && stored(view, name).isPresent();
+                warnings.add(StackChange.newBuilder()
+                        .setNoun("secret")
+                        .setName(name)
+                        .setWarning("secret " + name
+                                + (keepsCurrent ? " keeps its current content: " : " is restored, but ")
+                                + e.getMessage())
+                        .build());
+            }
+            if (!keepsCurrent) {
+                usable.addSecrets(secret);
+            }
+        }
+        return new Restorable(usable.build(), warnings);
     }
 
     /** @param written the secrets that the same change creates or updates, whose content is checked separately */

@@ -5,6 +5,7 @@ import java.time.Clock;
 import java.time.Instant;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerDriverRegistry;
+import org.skep.control.server.authz.RestrictedContent;
 import org.skep.control.server.network.RoutingMeshValidator;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.control.server.volume.VolumeMountValidator;
@@ -156,6 +157,7 @@ public record ServiceWriter(
 
     /** @param target the revision that the specification comes from */
     Service rollback(Transaction tx, Service service, ServiceSpec spec, Revision target, Requester by) {
+        RestrictedContent.checkRollback(tx, service.getSpec(), spec);
         VolumeOperations.createMounted(service.getSpec(), spec, tx);
         Service.Builder changed = service.toBuilder().clearUpdateStatus();
         // A job has no rolling updates. It runs again instead.

@@ -13,7 +13,6 @@ import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.control.server.service.SpecMerge;
 import org.skep.control.server.stack.StackObjects.Key;
-import org.skep.control.status.ServiceState;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.VolumeSpec;
@@ -79,7 +78,7 @@ final class ReleaseUndo {
                         || view.services()
                                 .named(key.name())
                                 .filter(service -> SpecsInUse.isUnfinished(service)
-                                        || ServiceState.isRollback(
+                                        || SpecsInUse.isRollback(
                                                 service.getUpdateStatus().getState()))
                                 .isEmpty());
         return compare(before, after, replaced).build();

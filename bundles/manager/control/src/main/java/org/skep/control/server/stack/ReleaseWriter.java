@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.service.RollbackTarget;
 import org.skep.control.server.stack.StackObjects.Key;
-import org.skep.control.status.ServiceState;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
@@ -165,7 +164,7 @@ final class ReleaseWriter {
         changed.removeIf(name -> tx.services()
                 .named(name)
                 .filter(service ->
-                        !ServiceState.isRollback(service.getUpdateStatus().getState()))
+                        !SpecsInUse.isRollback(service.getUpdateStatus().getState()))
                 .isEmpty());
         revision.getReleaseBuilder().setResult(Result.IN_PROGRESS).addAllChangedServices(changed);
 

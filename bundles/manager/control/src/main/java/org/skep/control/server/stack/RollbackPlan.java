@@ -5,12 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.skep.api.SkepException;
-import org.skep.control.server.authz.HostAccessPolicy;
-import org.skep.control.server.content.ContentKind;
-import org.skep.control.server.content.ContentReference;
 import org.skep.control.server.stack.StackObjects.Key;
-import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackSpec;
@@ -41,12 +36,6 @@ record RollbackPlan(long revision, String commit, StackSpec files, StackSpec wri
                     .removeIf(key -> !undo.written().containsKey(key)
                             && (existing.contains(key) || number == 0 && (newest.contains(key) || key.isService())));
 
-            if (history.isNewestServing(view)) {
-                StackObjects.toSpec(undo.written())
-                        .getServicesList()
-                        .forEach(service ->
-                                requireOwnConfigs(view, service, undo.written().keySet()));
-            }
             written.putAll(undo.written());
             removed = undo.removed();
         }
@@ -56,26 +45,5 @@ record RollbackPlan(long revision, String commit, StackSpec files, StackSpec wri
                 StackObjects.toSpec(files),
                 StackObjects.toSpec(written),
                 removed);
-    }
-
-    /** After a successful release, any user of the stack may have replaced the script of a former privileged service. */
-    private static void requireOwnConfigs(View view, ServiceSpec service, Set<Key> restored) {
-        String name = service.getAnnotations().getName();
-        ServiceSpec current =
-                view.services().named(name).map(Service::getSpec).orElse(ServiceSpec.getDefaultInstance());
-        for (ContentReference config : ContentKind.CONFIG.references(service)) {
-            boolean replaced = !config.id().isEmpty()
-                    && view.configs().get(config.id()).isEmpty()
-                    && view.configs().named(config.name()).isPresent();
-            if (replaced
-                    && !restored.contains(new Key("config", config.name()))
-                    && HostAccessPolicy.hasMoreAccess(view, service, current)) {
-                throw SkepException.state(
-                        "NO_SUCH_VERSION",
-                        "cannot restore service " + name + ", which has host access: config " + config.name()
-                                + " was replaced",
-                        "review the config, and use --to");
-            }
-        }
     }
 }

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.server.authz.RestrictedContent;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentReference;
@@ -253,6 +254,7 @@ public final class StackDeployment {
             return service;
         }));
         if (rollback) {
+            written.values().forEach(service -> RestrictedContent.checkRollback(tx, service.before(), service.after()));
             changes.stream()
                     .filter(StackChange::getRestarts)
                     .forEach(change -> ServiceWriter.skipCompletedPreStart(tx, change.getId()));

@@ -239,7 +239,9 @@ public final class StackOperations implements ControlMethods {
     List<StackChange> rollback(
             String stack, long number, Requester by, boolean dryRun, Consumer<Transaction> firstChange) {
         RollbackPlan plan = RollbackPlan.of(store.unfilteredView(), stack, number);
-        StackSpec spec = extensions.secrets().withoutUnusableContent(store.localView(), plan.written());
+        PluginSecrets.Restorable restorable =
+                extensions.secrets().withoutUnusableContent(store.localView(), plan.written());
+        StackSpec spec = restorable.stack();
         StackValidator.check(stack, spec);
         extensions.validateRollback(
                 store,
@@ -259,7 +261,8 @@ public final class StackOperations implements ControlMethods {
             List<StackChange> changes =
                     new StackDeployment(stack, tx, serviceWriter, by).apply(prepared, spec, removed, Mode.ROLLBACK);
             release.rollBack(revision(plan.files(), by, plan.commit()).setRollbackTo(plan.revision()), changes);
-            return changes;
+            return Stream.concat(changes.stream(), restorable.warnings().stream())
+                    .toList();
         });
     }
 
@@ -271,7 +274,9 @@ public final class StackOperations implements ControlMethods {
     public List<StackChange> restore(
             StackMembers saved, Requester by, boolean dryRun, Function<Transaction, List<StackChange>> lastChange) {
         StackRestoreWriter writer = new StackRestoreWriter(saved);
-        StackSpec spec = extensions.secrets().withoutUnusableContent(store.localView(), writer.objects());
+        PluginSecrets.Restorable restorable =
+                extensions.secrets().withoutUnusableContent(store.localView(), writer.objects());
+        StackSpec spec = restorable.stack();
         if (!saved.stack().equals(StackMembers.ANY_STACK)) {
             extensions.validate(
                     store,
@@ -280,8 +285,11 @@ public final class StackOperations implements ControlMethods {
                     StackObjects.secretData(spec));
         }
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ true);
-        return DryRunAbort.update(store, dryRun, tx -> Stream.concat(
-                        writer.write(tx, spec, prepared, serviceWriter, by).stream(), lastChange.apply(tx).stream())
+        return DryRunAbort.update(store, dryRun, tx -> Stream.of(
+                        writer.write(tx, spec, prepared, serviceWriter, by),
+                        lastChange.apply(tx),
+                        restorable.warnings())
+                .flatMap(List::stream)
                 .toList());
     }
 

@@ -12,7 +12,6 @@ import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentReference;
 import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.service.ServiceWriter;
-import org.skep.control.status.ServiceState;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
 import org.skep.protocol.NetworkSpec;
@@ -124,7 +123,7 @@ record StackRestoreWriter(StackMembers saved) {
     private Optional<Revision> restoredRevision() {
         boolean rolledBack = saved.services().stream()
                 .anyMatch(service -> SpecsInUse.isUnfinished(service)
-                        || ServiceState.isRollback(service.getUpdateStatus().getState()));
+                        || SpecsInUse.isRollback(service.getUpdateStatus().getState()));
         return ReleaseHistory.find(saved.view(), saved.stack()).map(history -> history.previous()
                 .filter(previous -> rolledBack && !history.isNewestServing(saved.view()))
                 .orElse(history.newest()));

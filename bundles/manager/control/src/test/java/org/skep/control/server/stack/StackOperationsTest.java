@@ -542,7 +542,11 @@ class StackOperationsTest {
             deploy(shop(i + "x".repeat(1_000_000), service("shop_web", spec -> {})));
         }
 
-        assertThat(stacks.history("shop")).hasSize(16);
+        // No later release has run a task, so revision 1 remains the target of a rollback.
+        assertThat(stacks.history("shop"))
+                .extracting(StackRevision::getNumber)
+                .hasSize(17)
+                .endsWith(15L, 1L);
     }
 
     @Test
