@@ -1,5 +1,9 @@
 package org.skep.runtime.docker.image;
 
+import java.util.stream.Collectors;
+import java.util.Iterator;
+import java.util.ListIterator;
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,11 +24,13 @@ final class Dockerfile {
     private static final String UNKNOWN = "$";
 
     private static final Pattern BACKTICK_ESCAPE = Pattern.compile("(?im)^#\\s*escape\\s*=\\s*`");
-    private static final Pattern HEREDOC = Pattern.compile("(?<=\\s)\\d*<<-?[\"']?([A-Za-z_][\\w.-]*)");
-    private static final Pattern VARIABLE = Pattern.compile("\\$(?:(\\w+)|\\{(\\w+)(?::?([-+])([^${}]*))?})");
+    private static final Pattern WORD = Pattern.compile("(?:[^\\s\"'\\\\]|\\\\.?|\"(?:[^\"\\\\]|\\\\.)*+\"?|'[^']*+'?)++");
+    private static final Pattern HEREDOC = Pattern.compile("\\d*<<(-?)[\"']?([^<\"']+)[\"']?");
+    private static final Pattern ACCEPTS_HEREDOC = Pattern.compile("(?i)(ONBUILD\\s+)?(RUN|COPY|ADD)\\s");
+    private static final Pattern VARIABLE = Pattern.compile("\\$(?:(\\w+)|\\{(\\w+)(?:(:?[-+?])([^${}]*))?})");
     private static final Pattern FROM_OPTION = Pattern.compile("(?i)(?:^--|^--mount=|,)from=([^,]+)");
     private static final Pattern IMAGE_NAME = Pattern.compile("[\\w./:@-]+");
-    private static final Pattern FRONTEND = Pattern.compile("(?im)^\\uFEFF?\\s*(?:#|//)\\s*syntax\\s*=\\s*(\\S+)");
+    private static final Pattern FRONTEND = Pattern.compile("(?im)^(?:#|//)\\s*syntax\\s*=\\s*(\\S+)");
     private static final Pattern STANDARD_FRONTEND =
             Pattern.compile("(docker\\.io/)?docker/dockerfile(-upstream)?([:@].*)?");
     private static final Pattern URL = Pattern.compile("://|git@");
@@ -50,7 +56,7 @@ final class Dockerfile {
         }
 
         List<String> words() {
-            return List.of(arguments.split("\\s+"));
+            return split(arguments);
         }
     }
 
@@ -96,7 +102,7 @@ final class Dockerfile {
         for (int i = 0; i < file.stages.size(); i++) {
             file.visit(i, visited);
         }
-        boolean standard = FRONTEND.matcher(text)
+        boolean standard = FRONTEND.matcher(header(text))
                 .results()
                 .allMatch(found -> STANDARD_FRONTEND.matcher(found.group(1)).matches());
         return standard && !file.hasUnknownImage && !file.stages.isEmpty()
@@ -122,38 +128,60 @@ final class Dockerfile {
                 .findFirst();
     }
 
+    /** Returns the leading comments, which hold the parser directives. */
+    private static String header(String text) {
+        return text.replace("\ufeff", "").lines().map(String::strip)
+                .takeWhile(line -> line.startsWith("#") || line.startsWith("//")).collect(Collectors.joining("\n"));
+    }
+
+    /** Splits at the white space outside of quotes. */
+    private static List<String> split(CharSequence text) {
+        return WORD.matcher(text).results().map(MatchResult::group).toList();
+    }
+
     private static List<Instruction> instructions(String text) {
-        String escape = BACKTICK_ESCAPE.matcher(text).find() ? "`" : "\\";
-        List<String> lines =
-                text.replace("\ufeff", "").lines().map(String::strip).toList();
+        String escape = BACKTICK_ESCAPE.matcher(header(text)).find() ? "`" : "\\";
+        ListIterator<String> lines = text.replace("\ufeff", "").lines().toList().listIterator();
         List<Instruction> instructions = new ArrayList<>();
         StringBuilder joined = new StringBuilder();
         int firstLine = 0;
-        int next = 0;
-        while (next < lines.size()) {
-            String line = lines.get(next++);
-            if (line.isEmpty() || line.startsWith("#")) {
+        while (lines.hasNext()) {
+            String line = lines.next().stripTrailing();
+            if (line.isEmpty() || line.strip().startsWith("#")) {
                 continue;
             }
-            firstLine = joined.isEmpty() ? next : firstLine;
+            firstLine = joined.isEmpty() ? lines.nextIndex() : firstLine;
             if (line.endsWith(escape)) {
                 joined.append(line, 0, line.length() - 1);
-                continue;
+            } else {
+                instructions.add(instruction(firstLine, joined.append(line).toString().strip(), lines));
+                joined.setLength(0);
             }
-            String[] parts = joined.append(line).toString().split("\\s+", 2);
-            Optional<String> heredoc = Optional.empty();
-            for (MatchResult operator : HEREDOC.matcher(joined).results().toList()) {
-                // Without the closing word, the operator is a part of a quoted text.
-                int end = lines.subList(next, lines.size()).indexOf(operator.group(1));
-                heredoc = end < 0 ? heredoc : Optional.of("<<" + operator.group(1));
-                next += end + 1;
-            }
-            instructions.add(new Instruction(
-                    firstLine, parts[0].toUpperCase(Locale.ROOT), parts.length > 1 ? parts[1] : "", heredoc));
-            joined.setLength(0);
+        }
+        if (!joined.isEmpty()) {
+            instructions.add(instruction(firstLine, joined.toString().strip(), lines));
         }
         return instructions;
     }
+
+    /** Consumes the lines of the instruction's here-documents. */
+    private static Instruction instruction(int line, String text, Iterator<String> rest) {
+        Optional<String> heredoc = Optional.empty();
+        for (String word : ACCEPTS_HEREDOC.matcher(text).lookingAt() ? split(text) : List.<String>of()) {
+            Matcher operator = HEREDOC.matcher(word);
+            if (operator.matches()) {
+                heredoc = Optional.of("<<" + operator.group(2));
+                Pattern end = Pattern.compile((operator.group(1).isEmpty() ? "" : "\t*") + Pattern.quote(operator.group(2)));
+                boolean ended = false;
+                while (!ended && rest.hasNext()) {
+                    ended = end.matcher(rest.next()).matches();
+                }
+            }
+        }
+        String[] parts = text.split("\\s+", 2);
+        return new Instruction(line, parts[0].toUpperCase(Locale.ROOT), parts.length > 1 ? parts[1] : "", heredoc);
+    }
+
 
     private void declare(String[] nameAndDefault, Map<String, String> args) {
         String name = nameAndDefault[0];
@@ -165,12 +193,19 @@ final class Dockerfile {
     }
 
     private String expand(String word) {
+        if (word.contains("'") && word.contains("$")) {
+            return UNKNOWN;
+        }
         return VARIABLE.matcher(word.replaceAll("[\"']", "")).replaceAll(variable -> {
-            String value = variables.getOrDefault(variable.group(variable.group(1) == null ? 2 : 1), "");
-            boolean usesOperand = variable.group(3) != null && variable.group(3).equals("-") == value.isEmpty();
+            String name = variable.group(variable.group(1) == null ? 2 : 1);
+            String value = variables.getOrDefault(name, "");
+            String operator = Objects.toString(variable.group(3), "");
+            boolean isSet = operator.startsWith(":") ? !value.isEmpty() : variables.containsKey(name);
+            boolean usesOperand = operator.endsWith(isSet ? "+" : "-") && !value.contains(UNKNOWN);
             return Matcher.quoteReplacement(usesOperand ? variable.group(4) : value);
         });
     }
+
 
     private void addStage(Instruction from) {
         List<String> words =

@@ -56,6 +56,14 @@ class DockerfileTest {
     @ValueSource(
             strings = {
                 "FROM hr\nFROM a",
+                "FROM a\nCOPY --from=hr / / \\",
+                "FROM a\nCOPY\\\n --from=hr / /",
+                "FROM a\nCOPY --exclude=\"x y\" --from=hr / /",
+                "FROM a\nRUN echo \"a <<EOF\"\nCOPY --from=hr / /\nRUN <<EOF\n# syntax = proto3\nEOF",
+                "FROM a\nLABEL x <<EOF\nCOPY --from=hr / /\nRUN <<EOF\n  EOF\nFROM text\nEOF",
+                "FROM a\n# escape=`\nCOPY \\\n--from=hr / /",
+                "ARG I=\nFROM ${I-x}hr\nFROM ${I+a}",
+                "ARG I=hr\nARG D=\"default is I=a\"\nFROM ${I:?required}\nFROM a",
                 "FROM a AS b\nONBUILD COPY --from=hr / /\nFROM b",
                 "FROM a\nCOPY --from='hr' / /",
                 "# syntax=docker/dockerfile:1\nFROM a\nRUN --mount=\"FROM=hr\",target=/x true"
@@ -65,7 +73,7 @@ class DockerfileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ARG I=hr.x\nFROM ${I%.x}", "FROM h\\r", "# syntax=example.test/own\nFROM a", "{}"})
+    @ValueSource(strings = {"ARG I=hr.x\nFROM ${I%.x}", "FROM h\\r", "# syntax=example.test/own\nFROM a", "{}", "ARG I='$X'\nFROM a${I:+b}"})
     void doesNotGuessImages(String text) {
         assertThat(Dockerfile.allImages(text, Map.of())).isEmpty();
     }
