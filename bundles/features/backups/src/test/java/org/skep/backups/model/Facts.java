@@ -30,6 +30,13 @@ record Facts(Map<Key, String> values) {
         return changed;
     }
 
+    /** Also sets the facts that commands derive from the name of the image. A rollback treats each fact separately. */
+    Facts withImage(String image) {
+        return with(Key.IMAGE, image)
+                .with(Key.TOKEN, image.contains("token") ? "yes" : "")
+                .with(Key.STEP, image.contains("step") ? "yes" : "");
+    }
+
     boolean agrees(Collection<Key> keys, Facts other) {
         return with(keys, other).equals(this);
     }

@@ -101,9 +101,11 @@ record Invariants(Shop shop, ReleaseModel model) {
 
     private Facts facts(Task task) {
         List<SecretReference> secrets = task.getSpec().getContainer().getSecretsList();
-        String id = secrets.get(secrets.size() - 1).getSecretId();
+        String id = secrets.get(0).getSecretId();
         return Facts.NONE
                 .with(Key.IMAGE, image(task))
+                .with(Key.TOKEN, secrets.size() > 1 ? "yes" : "")
+                .with(Key.STEP, task.getSpec().getPreStartCount() > 0 ? "yes" : "")
                 .with(Key.TASK_CONFIG, config(task))
                 .with(
                         Key.TASK_SECRET,

@@ -7,6 +7,10 @@ import java.util.Set;
 enum Key {
     /** The image of {@code web}. Its name starts with {@code good}, {@code crash} or {@code badstep}. */
     IMAGE,
+    /** Whether the tasks of {@code web} have the external secret. */
+    TOKEN,
+    /** Whether {@code web} has a pre-start step. */
+    STEP,
     /** The content of the config in the tasks of {@code web}. */
     TASK_CONFIG,
     TASK_SECRET,
@@ -26,7 +30,7 @@ enum Key {
     /** The image of a service that no file has. */
     EXTRA;
 
-    static final Set<Key> OF_TASKS = Set.of(IMAGE, TASK_CONFIG, TASK_SECRET);
+    static final Set<Key> OF_TASKS = Set.of(IMAGE, TOKEN, STEP, TASK_CONFIG, TASK_SECRET);
     static final Set<Key> OF_WEB = Set.copyOf(EnumSet.range(IMAGE, ROLLS_BACK));
     static final Set<Key> OPTIONAL_SERVICES = Set.of(API, AGENT, EXTRA);
 }

@@ -49,7 +49,7 @@ final class ReleaseModel {
     }
 
     private static boolean isRotationOf(Facts before, Facts after) {
-        return before.agrees(Set.of(Key.IMAGE, Key.TASK_CONFIG), after);
+        return before.agrees(Set.of(Key.IMAGE, Key.TOKEN, Key.STEP, Key.TASK_CONFIG), after);
     }
 
     Facts afterDeploy(Facts files, boolean prune) {
@@ -69,6 +69,9 @@ final class ReleaseModel {
     private void begin(Facts next, boolean automaticRollback) {
         original = result == Result.SUCCEEDED ? withRotation() : undone();
         replaced = isRotationOf(declared(), next) ? serving : withRotation();
+        if (isRotationOf(replaced, next)) {
+            replaced = replaced.with(Set.of(Key.TASK_SECRET), next);
+        }
         aborted = false;
         released = next;
         rollbackOnFailure = automaticRollback;
@@ -100,9 +103,10 @@ final class ReleaseModel {
                 || pending.isEmpty()) {
             returnTo(target);
         } else {
+            boolean waitsForUpdate = result == Result.IN_PROGRESS;
             begin(target, false);
             serving = target.with(Key.OF_WEB, serving);
-            result = Result.SUCCEEDED;
+            result = waitsForUpdate ? Result.IN_PROGRESS : Result.SUCCEEDED;
         }
     }
 
@@ -161,7 +165,7 @@ final class ReleaseModel {
 
     void rollBackService() {
         aborted = true;
-        Facts target = serving.with(Key.OF_WEB, previous.orElseThrow());
+        Facts target = serving.with(Key.OF_WEB, previous.orElse(serving));
         previous = Optional.of(serving);
         serving = target;
         end(Result.FAILED);

@@ -23,6 +23,7 @@ import org.skep.control.status.Goal;
 import org.skep.control.status.ServiceState;
 import org.skep.git.GitStackSource;
 import org.skep.git.SyncController;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.access.UserRole;
 import org.skep.protocol.control.CreateServiceRequest;
 import org.skep.protocol.revision.Revision;
@@ -114,21 +115,13 @@ final class Sequence implements AutoCloseable {
             case 0, 1, 2, 3, 4, 5 -> deployAndWait();
             case 6, 7 -> commit();
             case 8, 9 -> promote();
-            case 10, 11 -> {
-                Optional<Facts> target = model.rollbackTarget();
-                List<Revision> history = shop.history();
-                if (command(
-                                "stack rollback",
-                                "",
-                                target.isEmpty() || isForbidden(user, target.get()),
-                                () -> shop.rollBackStack(user, ShopFiles.STACK))
-                        && (!target.orElseThrow().equals(model.withRotation())
-                                || !shop.history().equals(history))) {
-                    model.rollBack(target.orElseThrow());
-                }
-            }
+            case 10, 11 -> rollBackStack();
             case 12, 13 -> {
-                if (command("service rollback", "", model.previous.isEmpty(), () -> shop.rollBackWeb(user))) {
+                Runnable call = () -> shop.rollBackWeb(user);
+                // Without an earlier state, the leader may refuse the command, or accept the command without an effect.
+                if (model.previous.isEmpty()
+                        ? attempt("service rollback", "", call)
+                        : command("service rollback", "", false, call)) {
                     model.rollBackService();
                 }
             }
@@ -139,7 +132,7 @@ final class Sequence implements AutoCloseable {
                         image,
                         false,
                         () -> shop.updateWeb(user, web -> ShopFiles.setImage(web, image)))) {
-                    model.update(model.declared().with(Key.IMAGE, image));
+                    model.update(model.declared().withImage(image));
                 }
             }
             case 15 -> addPassword(pick(List.of(Key.AUTH, Key.ADMIN_AUTH)));
@@ -155,6 +148,27 @@ final class Sequence implements AutoCloseable {
             case 22, 23 -> useBackup();
             case 24, 25, 26 -> changeRetention();
             default -> disturb();
+        }
+    }
+
+    private void rollBackStack() {
+        Facts declared = model.declared();
+        ServiceSpec spec = shop.web().getSpec();
+        Optional<Facts> target = model.rollbackTarget();
+        List<Revision> history = shop.history();
+        if (command(
+                        "stack rollback",
+                        "",
+                        target.isEmpty() || isForbidden(user, target.get()),
+                        () -> shop.rollBackStack(user, ShopFiles.STACK))
+                && (!target.orElseThrow().equals(model.withRotation())
+                        || !shop.history().equals(history))) {
+            model.rollBack(target.orElseThrow());
+        }
+        // A rollback that only reorders the routes is the last change too.
+        if (declared.agrees(Key.OF_WEB, model.declared())
+                && !spec.equals(shop.web().getSpec())) {
+            model.previous = Optional.of(model.serving);
         }
     }
 
@@ -184,7 +198,8 @@ final class Sequence implements AutoCloseable {
     }
 
     private static Facts withContents(Facts files, String config, String secret) {
-        return files.with(Key.CONFIG, config)
+        return files.withImage(files.get(Key.IMAGE))
+                .with(Key.CONFIG, config)
                 .with(Key.TASK_CONFIG, config)
                 .with(Key.SECRET, secret)
                 .with(Key.TASK_SECRET, secret);
@@ -336,8 +351,12 @@ final class Sequence implements AutoCloseable {
         String secret = pick(MANUAL_SECRETS);
         switch (random.nextInt(3)) {
             case 0 -> {
-                attempt("secret rm", secret, () -> shop.as(user)
-                        .call(leader -> leader.removeSecret(LeaderStub.reference(secret))));
+                if (attempt("secret rm", secret, () -> shop.as(user)
+                                .call(leader -> leader.removeSecret(LeaderStub.reference(secret))))
+                        && secret.equals("shop_token")) {
+                    // As in Docker, a new secret with the same name does not replace the removed secret.
+                    model.previous = model.previous.filter(state -> !state.has(Key.TOKEN));
+                }
                 settle();
                 createSecrets();
             }

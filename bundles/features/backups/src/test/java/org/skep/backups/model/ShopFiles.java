@@ -71,10 +71,10 @@ final class ShopFiles {
     private static ServiceSpec.Builder web(Facts files) {
         ServiceSpec.Builder web = service(WEB, "");
         web.getReplicatedBuilder().setReplicas(2);
-        setImage(web, files.get(Key.IMAGE));
         setRoutes(web, files);
         web.getTaskBuilder().getContainerBuilder().addSecretsBuilder().setSecretName(name(Key.SECRET));
         web.getTaskBuilder().getContainerBuilder().addConfigsBuilder().setConfigName(name(Key.CONFIG));
+        setImage(web, files.get(Key.IMAGE));
         if (files.has(Key.CANARY)) {
             web.getAnnotationsBuilder().putLabels(CheckedUpdates.CANARY_LABEL, "1");
         }
@@ -92,10 +92,10 @@ final class ShopFiles {
             web.getTaskBuilder().addPreStartBuilder().addCommand(String.valueOf(!image.startsWith("badstep")));
         }
         if (container.getSecretsCount() > 1) {
-            container.removeSecrets(0);
+            container.removeSecrets(1);
         }
         if (image.contains("token")) {
-            container.addSecretsBuilder(0).setSecretName("shop_token");
+            container.addSecretsBuilder().setSecretName("shop_token");
         }
     }
 
