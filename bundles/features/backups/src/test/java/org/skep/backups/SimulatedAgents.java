@@ -59,6 +59,8 @@ public final class SimulatedAgents implements NodeRequestBroker {
     /** Tasks with these images fail. */
     public final Set<String> failingImages = new HashSet<>();
 
+    public final Set<String> missingImages = new HashSet<>();
+
     public long freeBytes = 1_000_000;
 
     public final List<Snapshot> snapshots = new CopyOnWriteArrayList<>();
@@ -170,7 +172,10 @@ public final class SimulatedAgents implements NodeRequestBroker {
     public MessageSink<ToNode> ask(String nodeId, ReachRequest request, MessageSink<FromNode> responses) {
         FromNode.Builder response = FromNode.newBuilder();
         switch (request.getWhatCase()) {
-            case IMAGE_PULL -> response.getImagePullBuilder();
+            case IMAGE_PULL -> {
+                String image = request.getImagePull().getImage();
+                response.getImagePullBuilder().setError(missingImages.contains(image) ? "no such image: " + image : "");
+            }
             case VOLUME_QUERY ->
                 request.getVolumeQuery().getNamesList().forEach(volume -> response.getVolumeReportBuilder()
                         .putVolumes(volume, describe(nodeId, volume)));

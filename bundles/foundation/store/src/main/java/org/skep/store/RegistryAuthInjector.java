@@ -5,6 +5,8 @@ import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.RegistryLogins;
 import org.skep.protocol.Secret;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskSpec;
+import org.skep.protocol.reach.ReachRequest;
 
 /**
  * Adds registry credentials to a task when it is sent to a node. Stored services and tasks contain no credentials, so
@@ -30,5 +32,16 @@ public final class RegistryAuthInjector {
                 .getPullOptionsBuilder()
                 .setRegistryAuth(RegistryLogins.header(login.get()));
         return filled.build();
+    }
+
+    /** Returns the request that makes a node pull the image of such tasks. */
+    public static ReachRequest pullRequest(TaskSpec spec, View view) {
+        ContainerSpec container =
+                inject(Task.newBuilder().setSpec(spec).build(), view).getSpec().getContainer();
+        ReachRequest.Builder request = ReachRequest.newBuilder();
+        request.getImagePullBuilder()
+                .setImage(container.getImage())
+                .setRegistryAuth(container.getPullOptions().getRegistryAuth());
+        return request.build();
     }
 }

@@ -73,6 +73,20 @@ public record LossReport(View state, SwarmView plugin, Findings findings) {
                 .filter(saved -> saved.volumeId().equals(volume.getId()))
                 .findFirst();
         Optional<Findings.Problem> problem = snapshot.map(SavedVolume::snapshot).flatMap(findings::problem);
+        String target = snapshot.map(SavedVolume::target)
+                .orElse(volume.getBackup().getLastBackup().getBackup().getTarget());
+        // A snapshot can be listed although its data is damaged, and later snapshots share that data.
+        Optional<String> failedTest = plugin.get(Job.RESULT, new Job(Job.Kind.VERIFY, target).key()).stream()
+                .flatMap(result -> result.problems().stream())
+                .filter(failure -> problem.isEmpty() && failure.startsWith(name + ": "))
+                .findFirst();
+        if (failedTest.isPresent()) {
+            return new Line(
+                    name,
+                    Cell.State.BAD,
+                    "Unknown",
+                    "the last restore test failed" + failedTest.get().substring(name.length()));
+        }
         if (snapshot.isPresent() && problem.isEmpty()) {
             Optional<String> warning = new DataInventory(state).databaseWarning(volume);
             Instant time = snapshot.get().time();

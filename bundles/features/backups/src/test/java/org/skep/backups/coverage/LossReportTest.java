@@ -198,4 +198,15 @@ class LossReportTest {
         swarm.advance(Duration.ofHours(1));
         assertThat(List.of(line(STATE).loss(), line(VOLUME).loss())).containsOnly("Unknown");
     }
+
+    @Test
+    void doesNotShowAVolumeAsSavedAfterItsRestoreTestHasFailed() throws InterruptedException {
+        backUp();
+
+        recordResult(new Job(Job.Kind.VERIFY, SimulatedSwarm.TARGET), VOLUME + ": a pack is missing");
+
+        assertThat(line(VOLUME))
+                .isEqualTo(
+                        new Line(VOLUME, Cell.State.BAD, "Unknown", "the last restore test failed: a pack is missing"));
+    }
 }

@@ -43,6 +43,7 @@ import org.skep.protocol.revision.StackRelease.Result;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.BackupSettingUser;
+import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
@@ -503,5 +504,77 @@ class ReleaseScenariosTest {
             assertThat(SpecsInUse.isServing(shop.swarm.view(), shop.history().get(0)))
                     .isFalse();
         }
+    }
+
+    @Test
+    void rollbackKeepsTheRotationOfASecretThatTheCanaryDropped() throws InterruptedException {
+        deploy(FIRST);
+        deploy(ADMIN, withWeb(CANARY, web -> web.getTaskBuilder()
+                .getContainerBuilder()
+                .clearSecrets()));
+        shop.updateContent(ADMIN, ContentMethods.SECRETS, "shop_secret", "rotated");
+
+        rollBack();
+
+        assertThat(shop.tasks(WEB))
+                .hasSize(2)
+                .extracting(task -> shop.swarm
+                        .view()
+                        .secrets()
+                        .get(task.getSpec().getContainer().getSecrets(0).getSecretId())
+                        .orElseThrow()
+                        .getSpec()
+                        .getData()
+                        .toStringUtf8())
+                .containsOnly("rotated");
+    }
+
+    @Test
+    void limitedUserCannotDisableTheBackupCommandsOfAnAdmin() throws InterruptedException {
+        StackSpec.Builder files = ShopFiles.stack(FIRST);
+        VolumeBackupPolicy.Builder backup = files.addVolumesBuilder()
+                .setAnnotations(ShopFiles.inStack("shop_data"))
+                .getBackupBuilder()
+                .addBefore("dump");
+        deploy(ADMIN, files);
+        deploy(LIMITED, files);
+
+        backup.setBefore(0, "true");
+        assertRefused("FORBIDDEN", "another user's", () -> deploy(LIMITED, files));
+        backup.setBefore(0, "dump").getTimeoutBuilder().setSeconds(1);
+        assertRefused("FORBIDDEN", "timeout", () -> deploy(LIMITED, files));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void runningServiceIsNotReplacedByAServiceWithoutAnImage(boolean renamed) throws InterruptedException {
+        deploy(FIRST);
+        shop.swarm.agents.missingImages.add("app:good2");
+        StackSpec.Builder files = withWeb(FIRST.with(Key.IMAGE, "good2"), web -> {
+            if (renamed) {
+                web.getAnnotationsBuilder().setName("shop_app");
+            } else {
+                web.getGlobalBuilder();
+            }
+        });
+
+        assertRefused("IMAGE_MISSING", "no such image: app:good2", () -> deploy(ADMIN, files));
+        assertThat(shop.swarm.runningImages(WEB)).containsExactly("app:good1", "app:good1");
+
+        shop.swarm.agents.missingImages.clear();
+        deploy(ADMIN, files);
+        assertThat(release().getResult()).isEqualTo(Result.SUCCEEDED);
+    }
+
+    @Test
+    void releaseThatServesBeforeTheLeaderHasRecordedItsResultSucceeds() throws InterruptedException {
+        deploy(FIRST);
+        ServiceSpec.Builder idle = ShopFiles.service("shop_idle", "idle");
+        idle.getReplicatedBuilder().setReplicas(0);
+        shop.deploy(ADMIN, ShopFiles.stack(FIRST).addServices(idle), true, "");
+
+        deploy(FIRST);
+
+        assertThat(shop.history().get(1).getRelease().getResult()).isEqualTo(Result.SUCCEEDED);
     }
 }

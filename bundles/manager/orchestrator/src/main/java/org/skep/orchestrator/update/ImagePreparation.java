@@ -146,7 +146,13 @@ final class ImagePreparation {
         if (withImage.contains(id) || node.getDescription().getFeatureLevel() < FeatureLevel.SAFETY_RULES) {
             return Optional.of("");
         }
-        Optional<NodePull.Result> pulled = pulls.computeIfAbsent(id, any -> NodePull.start(broker, id, withLogin(plan)))
+        Optional<NodePull.Result> pulled = pulls.computeIfAbsent(
+                        id,
+                        any -> NodePull.start(
+                                broker,
+                                id,
+                                RegistryAuthInjector.pullRequest(
+                                        plan.service().getSpec().getTask(), plan.view())))
                 .result();
         if (pulled.filter(NodePull.Result::temporary).isPresent() && oldNodes.contains(id)) {
             pulls.remove(id).cancel();
@@ -154,12 +160,6 @@ final class ImagePreparation {
         }
         pulled.filter(found -> found.error().isEmpty()).ifPresent(found -> withImage.add(id));
         return pulled.map(NodePull.Result::error);
-    }
-
-    private static ContainerSpec withLogin(ServicePlan plan) {
-        Task task =
-                Task.newBuilder().setSpec(plan.service().getSpec().getTask()).build();
-        return RegistryAuthInjector.inject(task, plan.view()).getSpec().getContainer();
     }
 
     private ContainerSpec container() {

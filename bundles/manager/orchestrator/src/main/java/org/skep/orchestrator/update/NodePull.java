@@ -3,7 +3,6 @@ package org.skep.orchestrator.update;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.ToNode;
@@ -22,13 +21,9 @@ final class NodePull implements MessageSink<FromNode> {
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private MessageSink<ToNode> request;
 
-    static NodePull start(NodeRequestBroker broker, String nodeId, ContainerSpec container) {
+    static NodePull start(NodeRequestBroker broker, String nodeId, ReachRequest request) {
         NodePull pull = new NodePull();
-        ReachRequest.Builder request = ReachRequest.newBuilder();
-        request.getImagePullBuilder()
-                .setImage(container.getImage())
-                .setRegistryAuth(container.getPullOptions().getRegistryAuth());
-        pull.request = broker.ask(nodeId, request.build(), pull);
+        pull.request = broker.ask(nodeId, request, pull);
         return pull;
     }
 

@@ -1,6 +1,7 @@
 package org.skep.control.server.authz;
 
 import com.google.protobuf.Message;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.skep.api.SkepException;
 import org.skep.control.access.Permission;
@@ -36,15 +37,21 @@ public final class RestrictedContent {
                 : object;
     }
 
-    /** @param restored has the IDs of the versions that its tasks would get */
-    public static void checkRollback(View view, ServiceSpec current, ServiceSpec restored) {
+    /**
+     * @param restored has the IDs of the versions that its tasks would get
+     * @param restoresContent whether the rollback writes the earlier content of a secret or config, by noun and name
+     */
+    public static void checkRollback(
+            View view, ServiceSpec current, ServiceSpec restored, BiPredicate<String, String> restoresContent) {
         for (ContentKind<?> kind : ContentKind.ALL) {
             for (ContentReference use : kind.references(restored)) {
                 boolean marked = new ContentReader<>(kind, view)
                         .version(use.id())
                         .filter(content -> content.version().getRestrictedAuthor())
                         .isPresent();
-                if (marked && HostAccessPolicy.hasMoreAccess(view, restored, current)) {
+                if (marked
+                        && !restoresContent.test(kind.noun(), use.name())
+                        && HostAccessPolicy.hasMoreAccess(view, restored, current)) {
                     throw SkepException.state(
                             "RESTRICTED_CONTENT",
                             "cannot restore the host access of service "

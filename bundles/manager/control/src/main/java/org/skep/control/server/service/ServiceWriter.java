@@ -157,7 +157,7 @@ public record ServiceWriter(
 
     /** @param target the revision that the specification comes from */
     Service rollback(Transaction tx, Service service, ServiceSpec spec, Revision target, Requester by) {
-        RestrictedContent.checkRollback(tx, service.getSpec(), spec);
+        RestrictedContent.checkRollback(tx, service.getSpec(), spec, (noun, name) -> false);
         VolumeOperations.createMounted(service.getSpec(), spec, tx);
         Service.Builder changed = service.toBuilder().clearUpdateStatus();
         // A job has no rolling updates. It runs again instead.

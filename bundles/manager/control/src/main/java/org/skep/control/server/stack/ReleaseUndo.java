@@ -159,7 +159,16 @@ final class ReleaseUndo {
         if (fromFiles || HostAccessPolicy.hasMoreAccess(view, merged, current)) {
             merged = old.toBuilder().setAnnotations(merged.getAnnotations()).build();
         }
-        return withRotatedSecrets(merged, current);
+        // Old tasks receive the updates of the content that the release has dropped.
+        return withRotatedSecrets(
+                ContentKind.withAllVersions(merged, (kind, use) -> kind.references(current).stream()
+                        .filter(served -> served.name().equals(use.name())
+                                && !new ContentReader<>(kind, view).isUsedBy(released, use.name()))
+                        .filter(served -> !fromFiles)
+                        .findFirst()
+                        .orElse(use)
+                        .id()),
+                current);
     }
 
     /** The service has missed the rotations of the secrets that it does not use now. */

@@ -138,7 +138,10 @@ final class ReleaseWriter {
             boolean hadCanaries = servicesBefore.stream().anyMatch(CheckedUpdates::isUnpromoted);
             if (lastResult() == Result.IN_PROGRESS) {
                 boolean onTrial = hadCanaries || replaced.getStack().getRollbackOnFailure();
-                end(tx, replaced, onTrial ? Result.ABORTED : Result.SUPERSEDED, "", now);
+                // A command may return, and the next command begin, before the leader has recorded the success.
+                Result result =
+                        replacesUnsuccessful || replaced.getRollbackTo() != 0 ? Result.SUPERSEDED : Result.SUCCEEDED;
+                end(tx, replaced, onTrial ? Result.ABORTED : result, "", now);
             } else if (lastResult() == Result.FAILED && hadCanaries) {
                 end(tx, replaced, Result.ABORTED, replaced.getRelease().getReason(), now);
             }

@@ -100,6 +100,14 @@ public final class StackDeployment {
         prepared.accept(this);
         deployContents(spec);
         deployServices(spec.getServicesList(), mode);
+        if (mode == Mode.ROLLBACK) {
+            Set<StackObjects.Key> restored = StackObjects.of(spec).keySet();
+            changes.forEach(change -> RestrictedContent.checkRollback(
+                    tx,
+                    change.getBefore(),
+                    change.getAfter(),
+                    (noun, name) -> restored.contains(new StackObjects.Key(noun, name))));
+        }
         pruner.pruneUnused(removed);
         return changes();
     }
@@ -254,7 +262,6 @@ public final class StackDeployment {
             return service;
         }));
         if (rollback) {
-            written.values().forEach(service -> RestrictedContent.checkRollback(tx, service.before(), service.after()));
             changes.stream()
                     .filter(StackChange::getRestarts)
                     .forEach(change -> ServiceWriter.skipCompletedPreStart(tx, change.getId()));

@@ -136,6 +136,10 @@ public final class StackOperations implements ControlMethods {
         Predicate<Key> dropped = request.prune() ? droppedBy(stack, spec) : key -> false;
         extensions.validate(store, spec.getServicesList(), isRemoved(stack, dropped), StackObjects.secretData(spec));
         extensions.secrets().checkContent(store.localView(), spec.getServicesList(), StackObjects.secretData(spec));
+        if (!dryRun) {
+            new ReplacementImages(store, store.localView())
+                    .check(stack, spec, isRemoved(stack, dropped), () -> deploy(request, true));
+        }
         Predicate<Key> pruned = unlessPluginsUse(stack, spec, dropped);
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ false);
         List<ServiceSpec> withPorts = spec.getServicesList().stream()

@@ -144,15 +144,21 @@ public final class BackupSettingsWriter {
         if (hasRules && DeletionRules.shortens(stored, next)) {
             return Optional.of("shorten the retention of a volume's backups");
         }
-        return SETTINGS.stream()
-                .filter(setting ->
-                        setting != BackupSetting.BACKUP_SETTING_KEEP && isSet(setting, stored) && !isSet(setting, next))
-                .filter(setting -> !new BackupRights(view, volume)
-                        .userOf(setting)
-                        .map(BackupSettingUser::getId)
-                        .equals(caller.map(BackupSettingUser::getId)))
-                .findFirst()
-                .map(setting -> "remove another user's mode stop or command from a volume's backups");
+        List<BackupSetting> ofOthers = SETTINGS.stream()
+                .filter(setting -> isSet(setting, stored)
+                        && !new BackupRights(view, volume)
+                                .userOf(setting)
+                                .map(BackupSettingUser::getId)
+                                .equals(caller.map(BackupSettingUser::getId)))
+                .toList();
+        if (ofOthers.stream()
+                .anyMatch(setting -> setting != BackupSetting.BACKUP_SETTING_KEEP
+                        && !value(setting, stored).equals(value(setting, next)))) {
+            return Optional.of("change or remove another user's mode stop or command in a volume's backups");
+        }
+        return Optional.of("change the timeout of a schedule, or of another user's backups")
+                .filter(any ->
+                        (hasRules || !ofOthers.isEmpty()) && !next.getTimeout().equals(stored.getTimeout()));
     }
 
     private Volume write(

@@ -1,21 +1,21 @@
 package org.skep.runtime.docker.image;
 
-import java.util.stream.Collectors;
-import java.util.Iterator;
-import java.util.ListIterator;
-import java.util.Objects;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The stages of a Dockerfile up to the target. The builder validates the file; this class only finds its inputs. */
 final class Dockerfile {
@@ -24,7 +24,8 @@ final class Dockerfile {
     private static final String UNKNOWN = "$";
 
     private static final Pattern BACKTICK_ESCAPE = Pattern.compile("(?im)^#\\s*escape\\s*=\\s*`");
-    private static final Pattern WORD = Pattern.compile("(?:[^\\s\"'\\\\]|\\\\.?|\"(?:[^\"\\\\]|\\\\.)*+\"?|'[^']*+'?)++");
+    private static final Pattern WORD =
+            Pattern.compile("(?:[^\\s\"'\\\\]|\\\\.?|\"(?:[^\"\\\\]|\\\\.)*+\"?|'[^']*+'?)++");
     private static final Pattern HEREDOC = Pattern.compile("\\d*<<(-?)[\"']?([^<\"']+)[\"']?");
     private static final Pattern ACCEPTS_HEREDOC = Pattern.compile("(?i)(ONBUILD\\s+)?(RUN|COPY|ADD)\\s");
     private static final Pattern VARIABLE = Pattern.compile("\\$(?:(\\w+)|\\{(\\w+)(?:(:?[-+?])([^${}]*))?})");
@@ -130,8 +131,11 @@ final class Dockerfile {
 
     /** Returns the leading comments, which hold the parser directives. */
     private static String header(String text) {
-        return text.replace("\ufeff", "").lines().map(String::strip)
-                .takeWhile(line -> line.startsWith("#") || line.startsWith("//")).collect(Collectors.joining("\n"));
+        return text.replace("\ufeff", "")
+                .lines()
+                .map(String::strip)
+                .takeWhile(line -> line.startsWith("#") || line.startsWith("//"))
+                .collect(Collectors.joining("\n"));
     }
 
     /** Splits at the white space outside of quotes. */
@@ -154,7 +158,8 @@ final class Dockerfile {
             if (line.endsWith(escape)) {
                 joined.append(line, 0, line.length() - 1);
             } else {
-                instructions.add(instruction(firstLine, joined.append(line).toString().strip(), lines));
+                instructions.add(
+                        instruction(firstLine, joined.append(line).toString().strip(), lines));
                 joined.setLength(0);
             }
         }
@@ -171,7 +176,8 @@ final class Dockerfile {
             Matcher operator = HEREDOC.matcher(word);
             if (operator.matches()) {
                 heredoc = Optional.of("<<" + operator.group(2));
-                Pattern end = Pattern.compile((operator.group(1).isEmpty() ? "" : "\t*") + Pattern.quote(operator.group(2)));
+                Pattern end =
+                        Pattern.compile((operator.group(1).isEmpty() ? "" : "\t*") + Pattern.quote(operator.group(2)));
                 boolean ended = false;
                 while (!ended && rest.hasNext()) {
                     ended = end.matcher(rest.next()).matches();
@@ -181,7 +187,6 @@ final class Dockerfile {
         String[] parts = text.split("\\s+", 2);
         return new Instruction(line, parts[0].toUpperCase(Locale.ROOT), parts.length > 1 ? parts[1] : "", heredoc);
     }
-
 
     private void declare(String[] nameAndDefault, Map<String, String> args) {
         String name = nameAndDefault[0];
@@ -205,7 +210,6 @@ final class Dockerfile {
             return Matcher.quoteReplacement(usesOperand ? variable.group(4) : value);
         });
     }
-
 
     private void addStage(Instruction from) {
         List<String> words =

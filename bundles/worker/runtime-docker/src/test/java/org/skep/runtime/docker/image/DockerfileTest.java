@@ -73,7 +73,14 @@ class DockerfileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ARG I=hr.x\nFROM ${I%.x}", "FROM h\\r", "# syntax=example.test/own\nFROM a", "{}", "ARG I='$X'\nFROM a${I:+b}"})
+    @ValueSource(
+            strings = {
+                "ARG I=hr.x\nFROM ${I%.x}",
+                "FROM h\\r",
+                "# syntax=example.test/own\nFROM a",
+                "{}",
+                "ARG I='$X'\nFROM a${I:+b}"
+            })
     void doesNotGuessImages(String text) {
         assertThat(Dockerfile.allImages(text, Map.of())).isEmpty();
     }
