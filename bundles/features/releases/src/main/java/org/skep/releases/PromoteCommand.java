@@ -1,11 +1,15 @@
 package org.skep.releases;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
@@ -22,6 +26,9 @@ import picocli.CommandLine.Option;
 
 /** Promotes the canaries of services in one transaction, and waits for the result. */
 abstract class PromoteCommand implements ShellCommand {
+    /** Checks that pass within this time are not reported. */
+    private static final Duration REPORT_DELAY = Duration.ofSeconds(1);
+
     @Option(
             names = {"-d", "--detach"},
             description = "Exit immediately instead of waiting for the end of the update")
@@ -57,13 +64,21 @@ abstract class PromoteCommand implements ShellCommand {
         }
         lines.forEach(session.out()::println);
         session.out().flush();
+        Set<String> reported = new HashSet<>();
+        Runnable report = () -> describeWaiting(promoted).filter(reported::add).forEach(line -> {
+            session.err().println(line);
+            session.err().flush();
+        });
         try {
             // The release comes first, because its result names the service that caused a rollback.
             if (promoted.release().isPresent()) {
-                await(Topic.STACKS, view -> hasSucceeded(promoted.release().get(), view));
+                await(
+                        Topic.STACKS,
+                        report,
+                        view -> hasSucceeded(promoted.release().get(), view));
             }
             List<ServiceInfo> unfinished = new ArrayList<>(promoted.services());
-            await(Topic.SERVICES, view -> {
+            await(Topic.SERVICES, report, view -> {
                 unfinished.removeIf(service -> hasCompleted(service, view));
                 return unfinished.isEmpty();
             });
@@ -74,12 +89,24 @@ abstract class PromoteCommand implements ShellCommand {
         return Outcome.done();
     }
 
+    /** Describes the services whose promotion waits for a check. */
+    private Stream<String> describeWaiting(Selection promoted) {
+        return promoted.services().stream()
+                .flatMap(service -> swarm.localView().service(service.id()).stream())
+                .filter(service -> service.checkedUpdate()
+                        .filter(update -> update.stage() != UpdateInfo.Stage.ROLLING)
+                        .isPresent())
+                .map(service -> service.name() + ": " + service.updateMessage());
+    }
+
     /** Reads only this manager's copy of the state, so that the wait continues during a leader change. */
-    private void await(Topic topic, Predicate<SwarmView> condition) throws InterruptedException {
+    private void await(Topic topic, Runnable whileIdle, Predicate<SwarmView> condition) throws InterruptedException {
         Semaphore changes = new Semaphore(0);
         try (Watch watch = swarm.watch(Set.of(topic), view -> changes.release())) {
             do {
-                changes.acquire();
+                while (!changes.tryAcquire(REPORT_DELAY.toMillis(), TimeUnit.MILLISECONDS)) {
+                    whileIdle.run();
+                }
                 changes.drainPermits();
             } while (!condition.test(swarm.localView()));
         }

@@ -1,6 +1,8 @@
 package org.skep.protocol;
 
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads and changes the state of updates that have canaries or checks. Both are service labels, so that they also apply
@@ -9,6 +11,9 @@ import java.util.List;
  */
 public final class CheckedUpdates {
     public static final String CANARY_LABEL = "skep.update.canary";
+    /** The check that all canaries with routes have, without a label. */
+    private static final String OPEN_PORTS = "open-ports";
+
     private static final String PREFIX = "skep.update.";
 
     private CheckedUpdates() {}
@@ -30,6 +35,15 @@ public final class CheckedUpdates {
                 .map(CheckedUpdates::checkName)
                 .sorted()
                 .toList();
+    }
+
+    /** Returns the checks that running canaries must pass. */
+    public static List<String> promotionChecks(ServiceSpec spec) {
+        return !LegacyRoutePorts.of(spec.getAnnotations()).isEmpty()
+                ? Stream.concat(checks(spec).stream(), Stream.of(OPEN_PORTS))
+                        .distinct()
+                        .toList()
+                : checks(spec);
     }
 
     public static String checkName(String label) {
@@ -59,15 +73,26 @@ public final class CheckedUpdates {
     /** Returns the service with the given progress, and a status message that describes the progress. */
     public static Service with(Service service, UpdateChecks checks) {
         Service.Builder changed = service.toBuilder();
-        changed.getUpdateStatusBuilder().setChecks(checks).setMessage(describe(checks));
+        changed.getUpdateStatusBuilder().setChecks(checks).setMessage(describe(service.getSpec(), checks));
         return changed.build();
     }
 
-    private static String describe(UpdateChecks checks) {
+    private static String describeCheck(ServiceSpec spec, String check) {
+        return check.equals(OPEN_PORTS)
+                ? TaskPorts.of(spec.getAnnotations()).stream()
+                        .map(port -> "port " + port)
+                        .collect(Collectors.joining(" and ", "the canaries to listen on ", ""))
+                : check;
+    }
+
+    private static String describe(ServiceSpec spec, UpdateChecks checks) {
         UpdateChecks.Checkpoint checkpoint = checks.getCheckpoint();
         String pending = checkpoint.getPendingCount() == 0
                 ? ""
-                : ", waiting for " + String.join(" and ", checkpoint.getPendingList());
+                : ", waiting for "
+                        + checkpoint.getPendingList().stream()
+                                .map(check -> describeCheck(spec, check))
+                                .collect(Collectors.joining(" and "));
         return switch (checks.getStage()) {
             case CANARIES_STARTING -> "starting canaries" + pending;
             case CANARIES_RUNNING ->

@@ -117,6 +117,15 @@ public final class TcpTargetProbe implements TargetProbe, TaskProbe {
         }
     }
 
+    @Override
+    public boolean allListen(Collection<String> taskIds) {
+        SwarmNetworks current = networks.get();
+        return current != null
+                && current.isCurrent()
+                && taskIds.stream().map(current.now().tasks()::get).allMatch(task -> task != null && task.serving())
+                && findClosedPorts(taskIds).isEmpty();
+    }
+
     /** Connects to the servers in parallel, and returns the servers that refuse the connection or do not respond. */
     private static Set<Server> probe(Stream<Server> servers) throws IOException {
         Set<Server> failed = new HashSet<>();

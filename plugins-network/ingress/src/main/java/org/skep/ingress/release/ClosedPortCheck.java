@@ -13,16 +13,18 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.ServiceInfo;
+import org.skep.api.swarm.ServiceOption;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
+import org.skep.api.swarm.TaskInfo;
 import org.skep.api.swarm.Topic;
 import org.skep.api.swarm.UpdateInfo;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.route.TaskProbe;
 
 /**
- * Fails an update whose new task does not listen on the port of a route. The proxy sends no requests to such a task,
- * so the task has no errors.
+ * Holds the promotion of canaries that do not listen on the port of a route, and fails an update whose new task does not
+ * listen in time. The proxy sends no requests to such a task, so the task has no errors.
  */
 @Component(service = Controller.class)
 public final class ClosedPortCheck implements Controller {
@@ -31,6 +33,11 @@ public final class ClosedPortCheck implements Controller {
     private static final Duration MIN_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+    private static final Duration PROMOTION_POLL_INTERVAL = Duration.ofMillis(250);
+
+    /** The orchestrator adds this check to all canaries with routes. Users do not set the option. */
+    private static final ServiceOption OPEN_PORTS = ServiceOption.toggle("update.open-ports", "");
 
     private final TaskProbe probe;
 
@@ -70,7 +77,30 @@ public final class ClosedPortCheck implements Controller {
         for (Map.Entry<String, Integer> task : closed.entrySet()) {
             failAfterTimeout(swarm, newTasks.get(task.getKey()), task.getKey(), task.getValue());
         }
+        List<ServiceInfo> waiting = services.stream()
+                .filter(service -> service.checkedUpdate()
+                        .filter(update -> update.waitsFor(OPEN_PORTS))
+                        .isPresent())
+                .toList();
+        for (ServiceInfo service : waiting) {
+            passIfListening(swarm, view, service);
+        }
+        if (!waiting.isEmpty()) {
+            return Optional.of(PROMOTION_POLL_INTERVAL);
+        }
         return services.isEmpty() ? Optional.empty() : Optional.of(POLL_INTERVAL);
+    }
+
+    private void passIfListening(Swarm swarm, SwarmView view, ServiceInfo service) throws InterruptedException {
+        List<String> canaries = view.tasks(service.id()).stream()
+                .filter(task -> !task.outdated() && !task.stopping())
+                .map(TaskInfo::id)
+                .toList();
+        if (probe.allListen(canaries)) {
+            swarm.update(tx -> tx.service(service.id())
+                    .filter(current -> current.checkedUpdate().equals(service.checkedUpdate()))
+                    .ifPresent(current -> tx.passCheck(service.id(), OPEN_PORTS)));
+        }
     }
 
     private void failAfterTimeout(Swarm swarm, ServiceInfo service, String taskId, int port)

@@ -69,6 +69,9 @@ class TcpTargetProbeTest {
                     id, "web", id, id, "node", Map.of(), published, true, List.of(), false, List.of(80))));
 
             assertThat(probe.findClosedPorts(List.of("open", "closed", "gone"))).isEqualTo(Map.of("closed", 80));
+            assertThat(probe.allListen(List.of("open"))).isTrue();
+            assertThat(probe.allListen(List.of("open", "closed"))).isFalse();
+            assertThat(probe.allListen(List.of("open", "unknown"))).isFalse();
         }
     }
 }

@@ -135,6 +135,25 @@ class ReleaseControllersTest {
     }
 
     @Test
+    void holdsThePromotionWithoutOtherChecksUntilTheCanaryListens() throws InterruptedException {
+        listening = false;
+        swarm.deploy(TestService.replicated("web", 2)
+                .option(Route.OPTION, "shop.test:80")
+                .label("skep.update.canary", "1")
+                .image("example:3"));
+        pass(3);
+        swarm.swarm().update(tx -> tx.promote(id));
+        swarm.changeLeader();
+        pass(40);
+        assertThat(swarm.runningImages("web")).hasSize(3).containsOnlyOnce("example:3");
+        assertThat(service().reason()).endsWith("waiting for the canaries to listen on port 80");
+
+        listening = true;
+        pass(30);
+        assertThat(swarm.runningImages("web")).containsExactly("example:3", "example:3");
+    }
+
+    @Test
     void waitsForACanaryThatListensLate() {
         listening = false;
         pass(40);

@@ -20,8 +20,7 @@ final class Checkpoints {
             next.clearCheckpoint().setStage(stage);
         }
         // After a failure, the update is in progress only because its failure action is "continue".
-        List<String> checks =
-                service.getUpdateStatus().getFailure().isEmpty() ? CheckedUpdates.checks(service.getSpec()) : List.of();
+        List<String> checks = service.getUpdateStatus().getFailure().isEmpty() ? checks(service, stage) : List.of();
         boolean due = stage == Stage.CANARIES_RUNNING
                 || !checks.isEmpty() && (update.canStartSlot() || stage == Stage.ROLLING && update.isDone());
         if (due && (!next.hasCheckpoint() || next.getCheckpoint().getSlots() != update.startedSlots())) {
@@ -37,6 +36,12 @@ final class Checkpoints {
             next.getCheckpointBuilder().clearPending().addAllPending(pending);
         }
         return next.build();
+    }
+
+    private static List<String> checks(Service service, Stage stage) {
+        return stage == Stage.CANARIES_RUNNING
+                ? CheckedUpdates.promotionChecks(service.getSpec())
+                : CheckedUpdates.checks(service.getSpec());
     }
 
     private static Stage stage(Service service, RollingUpdate update) {

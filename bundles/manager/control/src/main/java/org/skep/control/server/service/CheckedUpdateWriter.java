@@ -67,7 +67,7 @@ public final class CheckedUpdateWriter {
         checks.setPromoted(true)
                 .getCheckpointBuilder()
                 .clearPending()
-                .addAllPending(CheckedUpdates.checks(service.getSpec()));
+                .addAllPending(CheckedUpdates.promotionChecks(service.getSpec()));
         tx.update(CheckedUpdates.with(service, checks.build()));
     }
 
