@@ -46,6 +46,7 @@ abstract class ReleaseCases extends SharedSwarmCases {
         underLoad(this::promotesOnRequest);
         announcesBlueGreenRelease();
         keepsPasswordsWhileACanaryWaitsAndAfterItsAbort();
+        holdsThePromotionUntilTheCanaryListens();
         rollsBackAfterLossOfLeader();
     }
 
@@ -122,6 +123,8 @@ abstract class ReleaseCases extends SharedSwarmCases {
         deploy("", FaultySite.stack(5, 0, "canary: 1, canary-weight: 0")).expectSuccess();
         assertThat(client.skep("secret rm admins").expect(1).err()).contains("in use by route");
         client.skep(protect.formatted("during")).expectSuccess();
+        client.skep("service update -d shop_web --route-add added.test:80,tls=off")
+                .expectSuccess();
         awaitProtected();
 
         client.skep("stack rollback shop").expectSuccess();
@@ -129,7 +132,54 @@ abstract class ReleaseCases extends SharedSwarmCases {
         awaitProtected();
     }
 
+    private void holdsThePromotionUntilTheCanaryListens() {
+        swarm.skep(
+                "service create -d --name late --no-resolve-image --stop-signal KILL --update-monitor 100ms --update-canary 1"
+                        + " --update-auto-promote 0s --route late.test/app:80,tls=off,strip-prefix=true busybox sh -c"
+                        + " 'mkdir -p /w/admin; echo page >/w/admin/page; until [ -e ${FILE:-/} ]; do sleep 0.2; done; exec httpd -f -h /w'");
+        Set<String> old = swarm.awaitRunning("late", 1);
+        swarm.skep(
+                "service update -d --env-add FILE=/listen --route-add late.test/app/admin:80,auth=secret:admins late");
+        String canary = swarm.awaitRunning("late", 2).stream()
+                .filter(task -> !old.contains(task))
+                .findFirst()
+                .orElseThrow();
+        eventually("the explanation names the port", () -> swarm.skep("service explain late")
+                .contains("waiting for the canaries to listen on port 80"));
+        eventually(
+                "the new path has a password, and the old route's prefix",
+                () -> get("late.test", "/app/admin/page", "ann:wrong").contains("password is required")
+                        && get("late.test", "/app/admin/page", "ann:password").equals("page"));
+
+        assertThat(swarm.runningTasks("late")).containsAll(old);
+        swarm.skep("task exec " + canary.substring(0, canary.indexOf('@'))
+                + " sh -c '(sleep 5; touch /listen) >/dev/null 2>&1 &'");
+        Result promoted = client.skep("service promote late").expect(0);
+        assertThat(promoted.err()).contains("waiting for the canaries to listen on port 80");
+        assertThat(swarm.awaitRunning("late", 1)).containsExactly(canary);
+        swarm.skep("service rm late");
+    }
+
+    private String get(String host, String path, String login) {
+        return hosts.runExternally(
+                        new byte[0],
+                        "curl",
+                        "-s",
+                        "--noproxy",
+                        "*",
+                        "-m",
+                        "10",
+                        "-u",
+                        login,
+                        "-HHost: " + host,
+                        "http://" + client.address() + path)
+                .out()
+                .strip();
+    }
+
     private void awaitProtected() {
+        eventually("the added host name has the old tasks' password", () -> get("added.test", "/before", "ann:wrong")
+                .contains("password is required"));
         String url = "http://" + client.address() + "/{before,during}";
         eventually(
                 "both paths require a password",

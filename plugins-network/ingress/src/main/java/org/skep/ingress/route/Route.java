@@ -12,6 +12,7 @@ import org.skep.api.swarm.ServiceOption;
  * @param h2c whether the proxy uses cleartext HTTP/2 to the tasks
  * @param redirect the URL to which the proxy appends the request's path; empty if the route is not a redirect
  * @param tls empty if the route does not choose the host's certificate
+ * @param parentSegments the number of segments to remove for a path that only adds protection to a shorter route
  */
 public record Route(
         String host,
@@ -21,11 +22,24 @@ public record Route(
         boolean stripPrefix,
         String redirect,
         Optional<Tls> tls,
-        RouteOptions options) {
+        RouteOptions options,
+        int parentSegments) {
 
     public static final ServiceOption OPTION = ServiceOption.list(
                     "route", "ROUTE", "HTTP route to the tasks, as HOST[/PATH]:PORT[,KEY=VALUE...]")
             .withComposeKey("routes");
+
+    public Route(
+            String host,
+            String path,
+            int port,
+            boolean h2c,
+            boolean stripPrefix,
+            String redirect,
+            Optional<Tls> tls,
+            RouteOptions options) {
+        this(host, path, port, h2c, stripPrefix, redirect, tls, options, 0);
+    }
 
     /** Returns the host and the path, which identify the route. */
     public String address() {
@@ -43,6 +57,6 @@ public record Route(
 
     /** Returns the number of path segments that the proxy removes. */
     public int strippedSegments() {
-        return stripPrefix ? (int) path.chars().filter(c -> c == '/').count() : 0;
+        return stripPrefix ? (int) path.chars().filter(c -> c == '/').count() : parentSegments;
     }
 }

@@ -17,12 +17,10 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
         if (!promoted) {
             return old.stream().map(route -> protectedBy(route, next));
         }
-        // A new address would lead to the old tasks without their protection.
+        // A new address or another prefix would lead to the old tasks without their protection.
         boolean oldIsOpen = old.stream().noneMatch(ServingRoutes::restrictsAccess);
         return next.stream()
-                .filter(route -> oldIsOpen
-                        || !route.redirect().isEmpty()
-                        || covering(route, old).isPresent())
+                .filter(route -> oldIsOpen || !route.redirect().isEmpty() || reachesSamePaths(route))
                 .map(this::withOldAccess)
                 .map(route -> protectedBy(route, old));
     }
@@ -30,9 +28,10 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
     /** Returns the other revision's additional routes. Before the promotion, these routes only protect paths. */
     Stream<Route> secondary() {
         List<Route> primary = promoted ? next : old;
+        List<Route> served = primary().toList();
         return (promoted ? old : next)
                 .stream()
-                        .filter(route -> find(route, primary).isEmpty())
+                        .filter(route -> find(route, served).isEmpty())
                         .filter(route -> promoted
                                 || route.options().protects()
                                         && covering(route, old).isPresent())
@@ -43,7 +42,7 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
                                 primary))
                         // A host name has one certificate.
                         .map(route ->
-                                primary.stream().anyMatch(other -> other.host().equals(route.host()))
+                                served.stream().anyMatch(other -> other.host().equals(route.host()))
                                         ? with(route, Optional.empty(), route.options())
                                         : route);
     }
@@ -67,9 +66,17 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
                 .max(Comparator.comparing(other -> other.path().length()));
     }
 
+    /** Whether an old route sends the same requests to the same paths of the tasks. */
+    private boolean reachesSamePaths(Route route) {
+        return covering(route, old)
+                .filter(serving ->
+                        serving.redirect().isEmpty() && serving.strippedSegments() == route.strippedSegments())
+                .isPresent();
+    }
+
     /** Other passwords and subnets must not open the old tasks. */
     private Route withOldAccess(Route route) {
-        RouteOptions serving = find(route, old).map(Route::options).orElse(RouteOptions.NONE);
+        RouteOptions serving = covering(route, old).map(Route::options).orElse(RouteOptions.NONE);
         RouteOptions own = route.options();
         return with(
                 route,
@@ -119,7 +126,8 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
                 false,
                 serving.redirect(),
                 serving.tls(),
-                added.options());
+                serving.options(),
+                serving.strippedSegments());
     }
 
     private static Route with(Route route, Optional<Tls> tls, RouteOptions options) {
@@ -131,6 +139,7 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
                 route.stripPrefix(),
                 route.redirect(),
                 tls,
-                options);
+                options,
+                route.parentSegments());
     }
 }

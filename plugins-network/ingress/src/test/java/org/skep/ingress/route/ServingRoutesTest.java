@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,6 +28,9 @@ class ServingRoutesTest {
         a:80          | a:80 a/p:80+x | a:80 a/p:80+x | a:80 a/p:80+x
         a:80+x        | a:80+x a/p:80 | a:80+x        | a:80+x a/p:80+x
         a:80          | a:80,tls=off  | a:80          | a:80,tls=off
+        a:80+x        | a:80 a/p:80+y | a:80+x a/p:80+x | a:80+x a/p:80+x
+        a:80 a/p:80+x | a:80 a/q:80,strip-prefix=true | a:80 a/p:80+x | a:80 a/p:80+x
+        a:80+x b,redirect=a | a:80 b:80 | a:80+x b,redirect=a | a:80+x b,redirect=a
         """)
     void bothRevisionsKeepTheirProtection(String old, String next, String beforePromotion, String afterPromotion) {
         for (boolean promoted : List.of(false, true)) {
@@ -35,5 +39,13 @@ class ServingRoutesTest {
             assertThat(Stream.concat(serving.primary(), serving.secondary()))
                     .isEqualTo(routes(promoted ? afterPromotion : beforePromotion));
         }
+    }
+
+    @Test
+    void newProtectedPathRemovesThePrefixOfTheOldRoute() {
+        ServingRoutes serving =
+                new ServingRoutes(routes("a/api:80,strip-prefix=true"), routes("a/api:80 a/api/admin:80+x"), false);
+
+        assertThat(serving.secondary().map(Route::strippedSegments)).containsExactly(1);
     }
 }

@@ -61,7 +61,7 @@ public final class RollbackTarget {
     static void amend(Service.Builder changed, ServiceSpec from, boolean independent) {
         ServiceSpec to = changed.getSpec();
         change(changed, old -> {
-            ServiceSpec target = independent ? SpecMerge.carry(from, old, to) : old;
+            ServiceSpec target = independent ? SpecMerge.carryBack(from, old, to) : old;
             return to.hasReplicated()
                     ? target.toBuilder().setReplicated(to.getReplicated()).build()
                     : target;

@@ -1,6 +1,7 @@
 package org.skep.control.server.service;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,16 +23,14 @@ final class RouteLabelMerge {
 
     private RouteLabelMerge() {}
 
-    /** Returns the merged annotations with the merged routes, and with the task ports of the resulting labels. */
-    static Annotations apply(Annotations merged, Versions<Annotations> all) {
+    /**
+     * Returns the merged annotations with the merged routes, and with the task ports of the resulting labels.
+     *
+     * @param targetIsOlder whether a release has replaced the target with the base
+     */
+    static Annotations apply(Annotations merged, Versions<Annotations> all, boolean targetIsOlder) {
         String routes = all.map(labels -> labels.getLabelsOrDefault(LegacyRoutePorts.LABEL, ""))
-                .merge(texts -> String.join(
-                        " ",
-                        Versions.mergeLists(
-                                texts.map(RouteLabelMerge::routes),
-                                RouteLabelMerge::address,
-                                false,
-                                RouteLabelMerge::mergeRoute)));
+                .merge(texts -> mergeRoutes(texts.map(RouteLabelMerge::routes), targetIsOlder));
         Annotations.Builder result = merged.toBuilder().clearTaskPorts().removeLabels(LegacyRoutePorts.LABEL);
         if (!routes.isEmpty()) {
             result.putLabels(LegacyRoutePorts.LABEL, routes);
@@ -43,6 +42,59 @@ final class RouteLabelMerge {
                         .distinct()
                         .toList())
                 .build();
+    }
+
+    private static String mergeRoutes(Versions<List<String>> all, boolean targetIsOlder) {
+        return Versions.mergeLists(all, RouteLabelMerge::address, false, RouteLabelMerge::mergeRoute).stream()
+                .map(route -> targetIsOlder && find(route, all.target()).isEmpty() && !isRedirect(route)
+                        ? withRemovedProtection(route, all)
+                        : route)
+                .collect(Collectors.joining(" "));
+    }
+
+    /** A route that was added for the new revision must not avoid the protection that only the old revision needs. */
+    private static String withRemovedProtection(String added, Versions<List<String>> all) {
+        // Through another host name or a removed prefix, requests can reach any path of the tasks.
+        List<String> reached = all.target().stream()
+                .filter(old -> prefix(added).startsWith(prefix(old)))
+                .max(Comparator.comparing(old -> prefix(old).length()))
+                .filter(old -> !isRedirect(old)
+                        && options(old, "strip-prefix").isEmpty()
+                        && options(added, "strip-prefix").isEmpty())
+                .map(List::of)
+                .orElse(all.target());
+        Stream<String> inherited = Stream.of("auth=", "allow=")
+                .filter(key -> options(added, key).isEmpty())
+                .flatMap(key -> reached.stream()
+                        .filter(old ->
+                                options(find(old, all.base()).orElse(""), key).isEmpty())
+                        .map(old -> options(old, key))
+                        .filter(options -> !options.isEmpty())
+                        .limit(1)
+                        .flatMap(List::stream));
+        return Stream.concat(Stream.of(added), inherited).collect(Collectors.joining(","));
+    }
+
+    private static Optional<String> find(String route, List<String> routes) {
+        return routes.stream()
+                .filter(other -> address(other).equals(address(route)))
+                .findFirst();
+    }
+
+    private static List<String> options(String route, String key) {
+        return longForm(route).stream().filter(option -> option.startsWith(key)).toList();
+    }
+
+    private static boolean isRedirect(String route) {
+        return !options(route, "redirect=").isEmpty();
+    }
+
+    /** Returns {@code HOST/PATH/}. */
+    private static String prefix(String route) {
+        return address(route).stream()
+                .sorted()
+                .map(option -> option.split("=", 2)[1])
+                .collect(Collectors.joining("", "", "/"));
     }
 
     private static List<String> routes(String label) {

@@ -20,6 +20,16 @@ public final class SpecMerge {
 
     /** Returns the target with the changes from the base to the current specification, which win conflicts. */
     public static ServiceSpec carry(ServiceSpec base, ServiceSpec target, ServiceSpec current) {
+        return combine(base, target, current, false);
+    }
+
+    /** Like {@link #carry}, for a target that the base has replaced. Added routes get the protection of the target. */
+    public static ServiceSpec carryBack(ServiceSpec base, ServiceSpec target, ServiceSpec current) {
+        return combine(base, target, current, true);
+    }
+
+    private static ServiceSpec combine(
+            ServiceSpec base, ServiceSpec target, ServiceSpec current, boolean targetIsOlder) {
         if (base.getModeCase() != target.getModeCase()) {
             // The service was replaced, and settings of one mode may be invalid in the other mode.
             return target;
@@ -28,18 +38,21 @@ public final class SpecMerge {
         return merged.toBuilder()
                 .setAnnotations(RouteLabelMerge.apply(
                         merged.getAnnotations(),
-                        new Versions<>(base, target, current).map(ServiceSpec::getAnnotations)))
+                        new Versions<>(base, target, current).map(ServiceSpec::getAnnotations),
+                        targetIsOlder))
                 .build();
     }
 
     /**
-     * Like {@link #carry}, but the target wins conflicts in the settings of tasks. A second change of the same setting,
+     * Like {@link #carryBack}, but the target wins conflicts in the settings of tasks. A second change of the same setting,
      * such as a new digest of the released image, depends on the first change.
      */
     public static ServiceSpec revert(ServiceSpec base, ServiceSpec target, ServiceSpec current) {
         Object task = new Versions<Object>(base.getTask(), target.getTask(), current.getTask())
                 .merge(all -> merge(all, true));
-        return carry(base, target, current).toBuilder().setTask((TaskSpec) task).build();
+        return carryBack(base, target, current).toBuilder()
+                .setTask((TaskSpec) task)
+                .build();
     }
 
     private static Object merge(Versions<Object> all, boolean targetWins) {

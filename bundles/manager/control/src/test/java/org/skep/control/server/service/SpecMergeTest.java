@@ -65,6 +65,12 @@ class SpecMergeTest {
         a:80        | a:81 | a:81,allow=1,allow=2  | host=a,target=80,allow=1,allow=2
         a:80,auth=x | a:80 | host=a,target=80,b=c  | host=a,target=80,auth=x,b=c
         a:80 c:80   | b:80 c:80 | b:80             | a:80
+        a:80,auth=x | a:80 | a:80 b:80             | a:80,auth=x b:80,auth=x
+        a:80,allow=1,allow=2 | a:80 | a:80 a/b:80  | a:80,allow=1,allow=2 a/b:80,allow=1,allow=2
+        a:80,auth=x | a:80 | a:80 b,redirect=a     | a:80,auth=x b,redirect=a
+        a:80,auth=x | a:81,auth=x | a:81,auth=x b:80 | a:80,auth=x b:80
+        a:80 a/p:80,auth=x | a:80 | a:80 a/q:80    | a:80 a/p:80,auth=x a/q:80
+        a:80 a/p:80,auth=x | a:80 | a:80 b:80      | a:80 a/p:80,auth=x b:80,auth=x
         """)
     void mergesRoutesByAddressAndOption(String old, String released, String current, String expected) {
         assertThat(SpecMerge.revert(routed(released), routed(old), routed(current)))
