@@ -252,7 +252,7 @@ public class Target {
         Path root = Files.createDirectories(scratch.path().resolve(ROOT));
         Files.write(root.resolve(STATE_FILE), BackupFile.seal(backup, passphrase(stored.getPassword())));
         return DeletionRules.shortId(
-                state().save(root, backup.cluster().getId(), backupIds).getSnapshotId());
+                state().save(root, backup.cluster().getId(), backupIds, "").getSnapshotId());
     }
 
     /** The password of an existing target may be shorter than a passphrase must be. */

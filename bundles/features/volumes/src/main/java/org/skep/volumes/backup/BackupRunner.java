@@ -138,8 +138,9 @@ final class BackupRunner implements Runnable {
             // An older node would not tag the snapshot.
             BackupNodes.requireSwarmBackups(node);
         }
-        VolumeBackupStep.Builder step =
-                step(policy.getTarget(), volumeName).setSwarmBackupId(policy.getSwarmBackupId());
+        VolumeBackupStep.Builder step = step(policy.getTarget(), volumeName)
+                .setSwarmBackupId(policy.getSwarmBackupId())
+                .setOperator(run.getOperator());
 
         if (policy.getSwarmBackupId().isEmpty()) {
             lease.update(volume -> new RetentionGuard(volume).beforeBackup(policy, startedAt));
@@ -174,11 +175,13 @@ final class BackupRunner implements Runnable {
 
     private void expire(Node node, VolumeBackupStep.Builder step) throws InterruptedException {
         step.addAllHolds(new RetentionGuard(volume()).holds(store.view(), run));
-        int requiredLevel = step.getHoldsCount() > 0 ? FeatureLevel.SAFETY_RULES : FeatureLevel.VOLUME_MARKERS;
+        int requiredLevel = step.getHoldsCount() > 0 || !step.getOperator().isEmpty()
+                ? FeatureLevel.SAFETY_RULES
+                : FeatureLevel.VOLUME_MARKERS;
         if (new RestoreModeRules(store.view()).paused()) {
             warn("old snapshots were not removed: the swarm is being restored");
         } else if (node.getDescription().getFeatureLevel() < requiredLevel) {
-            // That version would also expire held snapshots, or those of other data.
+            // That version would also expire held snapshots, or those of other users or other data.
             warn("old snapshots were not removed: upgrade Skep on node " + Names.of(node));
         } else {
             showStep("removing old snapshots");

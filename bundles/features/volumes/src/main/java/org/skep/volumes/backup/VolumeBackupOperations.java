@@ -135,6 +135,7 @@ public final class VolumeBackupOperations implements ControlMethods {
                     VolumeBackupRun.newBuilder()
                             .setBackup(DeletionRules.keepingRetention(stored, policy))
                             .addAllUsers(settings.usersOfRun(volume, policy, named))
+                            .setOperator(settings.operator().orElse(""))
                             .setRetentionConfirmed(settings.mayDeleteSnapshots()));
         });
     }

@@ -90,12 +90,14 @@ final class VolumeBackupHandler {
                 result.mergeFrom(repository.save(
                         directory,
                         new MarkerFile(directory).seriesForBackup(),
-                        step.getSwarmBackupId().isEmpty() ? List.of() : List.of(step.getSwarmBackupId())));
+                        step.getSwarmBackupId().isEmpty() ? List.of() : List.of(step.getSwarmBackupId()),
+                        step.getOperator()));
             }
             case FORGET ->
                 result.setHeld(repository.forget(
                         step.getKeep(),
                         new MarkerFile(directories.existing(volume)).read().getSeries(),
+                        step.getOperator(),
                         step.getHoldsList()));
             case DELETE -> repository.delete(step.getSnapshotIdsList());
             case DOWNLOAD -> result.mergeFrom(download(directories, repository, volume, step.getSnapshot()));

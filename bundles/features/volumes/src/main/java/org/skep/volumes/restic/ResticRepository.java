@@ -45,6 +45,8 @@ public final class ResticRepository {
 
     private static final String SWARM_BACKUP_TAG = "swarm-backup-";
 
+    private static final String OPERATOR_TAG = "operator-";
+
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(40);
     private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -184,11 +186,12 @@ public final class ResticRepository {
     }
 
     /** Saves the directory itself instead of its entries, so that its owner and mode are saved too. */
-    public VolumeBackupStepResult save(Path directory, String series, List<String> swarmBackupIds)
+    public VolumeBackupStepResult save(Path directory, String series, List<String> swarmBackupIds, String operator)
             throws InterruptedException {
         List<String> tags =
                 new ArrayList<>(List.of((swarmBackupIds.isEmpty() ? SERIES_TAG : SWARM_SERIES_TAG) + series));
         swarmBackupIds.forEach(id -> tags.add(SWARM_BACKUP_TAG + id));
+        operatorTag(operator).ifPresent(tags::add);
         // The JSON output of restic 0.14 leaves out why a file could not be read.
         Result result = run(
                 directory.getParent(),
@@ -222,26 +225,39 @@ public final class ResticRepository {
                 .build();
     }
 
+    private static Optional<String> operatorTag(String operator) {
+        return operator.isEmpty()
+                ? Optional.empty()
+                : Optional.of(OPERATOR_TAG + URLEncoder.encode(operator, StandardCharsets.UTF_8));
+    }
+
     /**
-     * Applies the retention to one series. Other series may be the only backups of data that was lost.
+     * Applies the retention to one series. Other series may be the only backups of data that was lost. The snapshots of
+     * each operator count separately, because an operator could otherwise displace all other snapshots.
      *
+     * @param operator the only user whose snapshots may expire; empty for all snapshots
      * @return the number of expired snapshots that the holds have kept
      */
-    public int forget(SnapshotRetention keep, String series, List<SnapshotHold> holds) throws InterruptedException {
-        return forgetTagged(keep, SERIES_TAG + series, holds, Set.of());
+    public int forget(SnapshotRetention keep, String series, String operator, List<SnapshotHold> holds)
+            throws InterruptedException {
+        String tags = SERIES_TAG
+                + series
+                + operatorTag(operator).map(tag -> "," + tag).orElse("");
+        return forgetTagged(keep, tags, "tags", holds, Set.of());
     }
 
     /** Like {@link #forget}, for the states of a swarm. Also keeps the snapshots with these IDs. */
     public void forgetSwarmBackups(SnapshotRetention keep, String series, List<SnapshotHold> holds, Set<String> keptIds)
             throws InterruptedException {
-        forgetTagged(keep, SWARM_SERIES_TAG + series, holds, keptIds);
+        forgetTagged(keep, SWARM_SERIES_TAG + series, "host", holds, keptIds);
     }
 
-    private int forgetTagged(SnapshotRetention keep, String tag, List<SnapshotHold> holds, Set<String> keptIds)
+    private int forgetTagged(
+            SnapshotRetention keep, String tags, String groupBy, List<SnapshotHold> holds, Set<String> keptIds)
             throws InterruptedException {
         // By default restic also groups by path, which differs between nodes.
         List<String> arguments = new ArrayList<>(
-                List.of("forget", "--dry-run", "--no-lock", "--host", HOST, "--tag", tag, "--group-by", "host"));
+                List.of("forget", "--dry-run", "--no-lock", "--host", HOST, "--tag", tags, "--group-by", groupBy));
         new TreeMap<>(Map.of(
                         "last", keep.getLast(),
                         "hourly", keep.getHourly(),

@@ -93,6 +93,9 @@ class VolumeBackupHandlerTest {
         perform(Action.SAVE);
         Files.createLink(data.resolve("link"), Files.writeString(data.resolve("rows"), "good"));
         VolumeBackupStepResult saved = perform(Action.SAVE);
+        step.setOperator("ops, night");
+        VolumeBackupStepResult ofOperator = perform(Action.SAVE);
+        step.clearOperator();
         step.getKeepBuilder().setLast(1);
         step.addHoldsBuilder();
         assertThat(perform(Action.FORGET).getHeld()).isOne();
@@ -100,9 +103,13 @@ class VolumeBackupHandlerTest {
         perform(Action.FORGET);
         List<VolumeSnapshot> kept = perform(Action.LIST).getSnapshotsList();
         assertThat(kept)
-                .as("the series that started empty expires only its own snapshots")
+                .as(
+                        "the series that started empty expires only its own snapshots, and counts those of an operator separately")
                 .extracting(snapshot -> snapshot.getId().substring(0, 8) + snapshot.getSeries())
-                .containsExactly(lost.getSnapshotId() + lost.getSeries(), saved.getSnapshotId() + saved.getSeries());
+                .containsExactly(
+                        lost.getSnapshotId() + lost.getSeries(),
+                        saved.getSnapshotId() + saved.getSeries(),
+                        ofOperator.getSnapshotId() + saved.getSeries());
         assertThat(saved.getSizeBytes()).isPositive();
         assertThat(attempt(Action.DOWNLOAD).getProblem().getCode()).isEqualTo("AMBIGUOUS");
         step.addSnapshotIds(kept.get(0).getId()).setSeries("restored");

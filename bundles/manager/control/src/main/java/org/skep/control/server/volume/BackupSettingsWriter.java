@@ -130,6 +130,11 @@ public final class BackupSettingsWriter {
                 .orElse(true);
     }
 
+    /** Returns the caller's name, unless the caller may delete snapshots. */
+    public Optional<String> operator() {
+        return caller.filter(user -> !mayDeleteSnapshots()).map(BackupSettingUser::getName);
+    }
+
     private Optional<String> findWeakening(Volume volume, VolumeBackupPolicy next) {
         VolumeBackupPolicy stored = volume.getSpec().getBackup();
         boolean hasRules = !stored.getSchedule().isEmpty() || !DeletionRules.keepsAll(stored);
