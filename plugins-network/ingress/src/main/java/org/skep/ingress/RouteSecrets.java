@@ -19,6 +19,7 @@ import org.skep.ingress.route.IngressSettings;
 import org.skep.ingress.route.PasswordList;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.route.RouteTable;
+import org.skep.ingress.route.Site;
 import org.skep.ingress.route.Tls;
 import org.skep.ingress.text.Texts;
 
@@ -35,7 +36,9 @@ public final class RouteSecrets implements SecretReferences {
     @Override
     public List<Use> ofService(ServiceDefinition service) {
         return RouteTable.parse(service).stream()
-                .flatMap(route -> uses(route, "route " + route.address() + " of service " + service.name()))
+                .flatMap(route -> Stream.concat(
+                        uses(route, "route " + route.address() + " of service " + service.name()),
+                        sharedCertificate(route.host(), service).stream()))
                 .toList();
     }
 
@@ -49,6 +52,19 @@ public final class RouteSecrets implements SecretReferences {
                                 .map(secret ->
                                         new Use(secret, "the setting acme-ca-secret", RouteSecrets::problemOfRoots)))
                 .toList();
+    }
+
+    /** The message does not name the service, which the owner of the secret may not be allowed to see. */
+    private Optional<Use> sharedCertificate(String host, ServiceDefinition service) {
+        return swarm.localView()
+                .get(Site.TYPE, host)
+                .filter(site -> site.tlsDependents().contains(service.name()))
+                .map(site -> site.tls().secret())
+                .filter(secret -> !secret.isEmpty())
+                .map(secret -> new Use(
+                        secret,
+                        "the certificate of the shared host name " + host,
+                        content -> problemOfCertificate(host, content)));
     }
 
     private Stream<Use> uses(Route route, String user) {

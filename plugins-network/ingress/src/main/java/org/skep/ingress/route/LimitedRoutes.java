@@ -2,6 +2,7 @@ package org.skep.ingress.route;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
@@ -40,25 +41,29 @@ public final class LimitedRoutes {
                 }
             }
         }
-        checkSharedHosts(change, own, others);
+        checkSharedHosts(change, own, others, view);
     }
 
     /** The certificate and HSTS apply to a whole host name, and not only to the route that sets them. */
-    private static void checkSharedHosts(LimitedChange change, List<Route> own, List<Route> others) {
-        List<ServiceDefinition> unchanged = change.ownServices().stream()
-                .filter(service -> !service.name().equals(change.service().name()))
+    private static void checkSharedHosts(LimitedChange change, List<Route> own, List<Route> others, SwarmView view) {
+        List<Route> replaced = routes(change.ownServices().stream()
+                        .filter(service ->
+                                service.name().equals(change.service().name()))
+                        .toList())
                 .toList();
         List<Route> before = Stream.concat(own.stream(), others.stream()).toList();
-        List<Route> after = Stream.of(routes(List.of(change.service())), routes(unchanged), others.stream())
-                .flatMap(routes -> routes)
+        // The user's other services do not count, because the same deploy may change them.
+        List<Route> after = Stream.concat(routes(List.of(change.service())), others.stream())
                 .toList();
         for (String host : own.stream().map(Route::host).distinct().toList()) {
             boolean affectsOthers = others.stream()
                     .anyMatch(other -> other.host().equals(host)
                             || Route.wildcardOf(other.host()).equals(host));
-            if (affectsOthers
-                    && (!tls(host, after).equals(tls(host, before))
-                            || hasHsts(host, after) && !hasHsts(host, before))) {
+            Tls current = tls(host, before)
+                    .or(() -> view.get(Site.TYPE, host).map(Site::tls))
+                    .orElse(Tls.defaultFor(host));
+            Tls next = tls(host, after).orElse(tls(host, replaced).isPresent() ? Tls.defaultFor(host) : current);
+            if (affectsOthers && (!next.equals(current) || hasHsts(host, after) && !hasHsts(host, before))) {
                 throw SkepException.user(
                         ErrorCodes.FORBIDDEN,
                         "service " + change.service().name() + ": cannot change tls or hsts of " + host
@@ -68,12 +73,11 @@ public final class LimitedRoutes {
         }
     }
 
-    private static Tls tls(String host, List<Route> routes) {
+    private static Optional<Tls> tls(String host, List<Route> routes) {
         return routes.stream()
                 .filter(route -> route.host().equals(host))
                 .flatMap(route -> route.tls().stream())
-                .findFirst()
-                .orElseGet(() -> Tls.defaultFor(host));
+                .findFirst();
     }
 
     private static boolean hasHsts(String host, List<Route> routes) {

@@ -71,7 +71,8 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
                 }
             }
         }
-        return new RouteTable(sites.build(), List.copyOf(ignored));
+        return new RouteTable(
+                sites.build().stream().map(new SharedTls(view)::apply).toList(), List.copyOf(ignored));
     }
 
     /** Whether the service's routes change when its last old task stops. */

@@ -7,14 +7,23 @@ import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.SwarmView;
 
-/** The routes of one host name, sorted by path. The name of the resource is the host name. */
-public record Site(String host, Tls tls, List<Binding> bindings) {
+/**
+ * The routes of one host name, sorted by path. The name of the resource is the host name.
+ *
+ * @param tlsDependents the names of the services whose {@code tls} comes from another stack; see {@link SharedTls}
+ */
+public record Site(String host, Tls tls, List<Binding> bindings, List<String> tlsDependents) {
 
     public static final ResourceType<Site> TYPE =
             ResourceType.of("site", Site.class).deliveredToNodes();
 
     public Site {
         bindings = List.copyOf(bindings);
+        tlsDependents = List.copyOf(tlsDependents);
+    }
+
+    public Site(String host, Tls tls, List<Binding> bindings) {
+        this(host, tls, bindings, List.of());
     }
 
     /**

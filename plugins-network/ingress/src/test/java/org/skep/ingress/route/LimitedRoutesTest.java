@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.swarm.LimitedChange;
@@ -56,5 +57,19 @@ class LimitedRoutesTest {
             })
     void acceptsOtherChanges(String before, String after, String other) {
         assertThatCode(() -> change(before, after, other)).doesNotThrowAnyException();
+    }
+
+    /** One deploy can remove the key from both services. */
+    @Test
+    void doesNotRelyOnTheKeyOfAnotherOwnService() {
+        LimitedChange change = new LimitedChange(
+                service("a", "k.test/a:80"),
+                List.of(service("a", "k.test/a:80,tls=acme"), service("b", "k.test/b:80,tls=acme")),
+                List.of(service("other", "k.test:80")),
+                secret -> true);
+        try (TestSwarm swarm = new TestSwarm()) {
+            assertThatThrownBy(() -> LimitedRoutes.check(change, swarm.view()))
+                    .hasMessageContaining("cannot change tls");
+        }
     }
 }
