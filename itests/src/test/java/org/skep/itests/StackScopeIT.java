@@ -2,6 +2,8 @@ package org.skep.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Requirement.GIT;
+import static org.skep.api.testing.Requirement.RESTIC;
+import static org.skep.api.testing.Requirement.ROOT;
 import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 import static org.skep.api.testing.Requirement.SSH;
 
@@ -385,6 +387,62 @@ class StackScopeIT {
 
         assertThat(sshAs("ci", "", "stack promote mine-canary").expectSuccess())
                 .contains("Promoting service mine-canary_app");
+    }
+
+    @Test
+    void removingAStackKeepsTheCertificateOfASharedHostName() {
+        String file = "services: {app: {image: busybox, deploy: {replicas: 0}, x-skep: {routes: ['%s']}}}\n"
+                + "networks: {default: {driver: bridge}}";
+        sshAs("local", file.formatted("shared.test/mine:80,tls=off"), DEPLOY + "mine-shared -")
+                .expectSuccess();
+        sshAs("local", file.formatted("shared.test:80"), DEPLOY + "neighbor -").expectSuccess();
+
+        sshAs("ci", "", "stack rm mine-shared").expectSuccess();
+
+        assertThat(node.skep("route ls; stack rm neighbor").expectSuccess()).containsPattern("neighbor_app +80 +off");
+    }
+
+    @Test
+    void warnsAboutRoutesWhenTheyAreWritten() throws IOException {
+        String route = "grpc.test:80,protocol=h2c,max-body=1M,auth=secret:mine-grpc_users";
+        String file = "services: {app: {image: busybox, deploy: {replicas: 0}, x-skep: {routes: ['%s']}}}\n"
+                + "networks: {default: {driver: bridge}}";
+        sshAs("local", "ann:hunter2abcdeE", "secret create -l com.docker.stack.namespace=mine-grpc mine-grpc_users -")
+                .expectSuccess();
+
+        assertThat(List.of(
+                        sshAs("ci", archive(file.formatted(route)), DEPLOY + "mine-grpc -"),
+                        sshAs("ci", "", "service update -d --env-add A=1 mine-grpc_app"),
+                        sshAs("ci", "", "route ls"),
+                        sshAs(
+                                "local",
+                                "",
+                                "service create -d --name grpc --replicas 0 --no-resolve-image --route other-" + route
+                                        + " busybox")))
+                .allSatisfy(result -> assertThat(output(result))
+                        .startsWith("status 0")
+                        .contains("max-body blocks gRPC streams", "seems to have DES hashes"));
+        node.skep("service rm grpc; stack rm mine-grpc").expectSuccess();
+    }
+
+    @Test
+    @Requires({ROOT, RESTIC})
+    void backupsOfAnOperatorExpireNoSnapshotsOfOthers() throws IOException {
+        node.skep("user add ops --role operator --key " + key
+                        + ".pub; backup-target create disk --password-secret vault_key --repository "
+                        + Files.createDirectory(directory.resolve("backups")))
+                .expectSuccess();
+        String backup = "volume backup vault_data --target disk --keep-last 1";
+        node.skep(backup + " --save").expectSuccess();
+        String ofAdmin = node.skep("volume backup vault_data").expectSuccess().strip();
+
+        String first =
+                sshAs("ops", "", "volume backup vault_data").expectSuccess().strip();
+        String second = sshAs("ops", "", backup).expectSuccess().strip();
+
+        assertThat(node.skep("volume snapshots vault_data").expectSuccess())
+                .contains(ofAdmin, second)
+                .doesNotContain(first);
     }
 
     @Test

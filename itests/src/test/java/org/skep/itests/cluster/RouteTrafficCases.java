@@ -66,6 +66,7 @@ abstract class RouteTrafficCases extends SharedSwarmCases {
                 .matches("\\[[0-9.]+/s, [1-9][0-9.]*%, [0-9.]+m?s]");
         assertThat(follower.skep("route logs --status 5xx -n 1").expectSuccess())
                 .contains("503", "(no task accepted the connection)");
+        eventually("the explanation names the failure", () -> follower.skep("service explain web").out().contains("requests are failing since"));
 
         survivesTheLossOfTheLeader(leader, follower);
     }

@@ -6,10 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.skep.api.monitor.History;
+import org.skep.api.monitor.Unit;
 import org.skep.api.swarm.LimitedChange;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceExtension;
@@ -23,9 +28,12 @@ import org.skep.ingress.route.NodeProblem;
 import org.skep.ingress.route.ProxySettings;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.route.RouteParser;
+import org.skep.ingress.route.RouteTable;
 import org.skep.ingress.route.RouteValidator;
 import org.skep.ingress.route.TargetProbe;
 import org.skep.ingress.status.RouteStatus;
+import org.skep.ingress.status.TrafficHistory;
+import org.skep.ingress.text.Texts;
 
 /** Declares and validates the route option, and explains a service's routes. */
 @Component(service = ServiceExtension.class)
@@ -33,11 +41,21 @@ public final class RouteExtension implements ServiceExtension {
 
     private final Swarm swarm;
     private final TargetProbe probe;
+    private final AtomicReference<History> history = new AtomicReference<>();
 
     @Activate
     public RouteExtension(@Reference Swarm swarm, @Reference TargetProbe probe) {
         this.swarm = swarm;
         this.probe = probe;
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    public void bindHistory(History service) {
+        history.set(service);
+    }
+
+    public void unbindHistory(History service) {
+        history.compareAndSet(service, null);
     }
 
     @Override
@@ -80,6 +98,20 @@ public final class RouteExtension implements ServiceExtension {
     }
 
     @Override
+    public List<String> warnings(ServiceDefinition service) {
+        try {
+            // The local state may still lack a secret of the same deploy.
+            SwarmView view = swarm.view();
+            return RouteTable.parse(service).stream()
+                    .flatMap(route -> RouteStatus.warnings(view, route).stream())
+                    .toList();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return List.of();
+        }
+    }
+
+    @Override
     public List<String> explain(String serviceId) {
         SwarmView view = swarm.localView();
         Optional<String> name = view.service(serviceId)
@@ -95,10 +127,27 @@ public final class RouteExtension implements ServiceExtension {
                 .toList());
         for (RouteStatus route : RouteStatus.all(view, ownRoutes)) {
             if (route.service().equals(name.get())) {
-                lines.add("route " + route.address() + ": " + route.status());
+                lines.add("route " + route.address() + ": " + describe(route));
             }
         }
+        lines.addAll(RouteStatus.warnings(view, binding -> binding.serviceId().equals(serviceId)));
         lines.addAll(NodeProblem.describeAll(view));
         return lines;
+    }
+
+    private String describe(RouteStatus route) {
+        return describeFailure(route.address())
+                .filter(failure -> !route.target().isEmpty())
+                .map(failure -> route.status().equals(RouteStatus.READY) ? failure : route.status() + "; " + failure)
+                .orElse(route.status());
+    }
+
+    private Optional<String> describeFailure(String route) {
+        return Optional.ofNullable(history.get())
+                .map(TrafficHistory.ofRoute(route)::current)
+                .flatMap(traffic -> traffic.failingSince()
+                        .map(since -> "requests are failing since " + Texts.time(since)
+                                + ", currently " + Unit.PERCENT.format(traffic.errorPercent()) + "; see \"route logs "
+                                + route + "\""));
     }
 }

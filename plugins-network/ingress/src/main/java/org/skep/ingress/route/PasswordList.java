@@ -64,6 +64,20 @@ public record PasswordList(List<SecretValue> credentials, Map<String, SecretValu
         return new PasswordList(List.copyOf(credentials), Map.copyOf(hashes));
     }
 
+    /** Whether all lines could come from {@code htpasswd -d}. Such lines are also valid passwords. */
+    public static boolean resemblesDesHashes(SecretValue content) {
+        List<String> lines = content.reveal()
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
+        return !lines.isEmpty()
+                && lines.stream()
+                        .map(line -> line.split(":", 3))
+                        .allMatch(fields ->
+                                fields.length > 1 && DES_HASH.matcher(fields[1]).matches());
+    }
+
     /** The user and the password have no spaces or quotes around them. */
     private record Line(int number, String text, String user, String password) {
 

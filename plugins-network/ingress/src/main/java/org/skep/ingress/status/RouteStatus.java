@@ -12,6 +12,7 @@ import org.skep.ingress.certificate.CertificateInfo;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.certificate.SharedCertificates;
 import org.skep.ingress.route.Maintenance;
+import org.skep.ingress.route.PasswordList;
 import org.skep.ingress.route.Passwords;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.route.RouteTable;
@@ -66,11 +67,26 @@ public record RouteStatus(String address, String service, String target, String 
                 .flatMap(site -> site.bindings().stream())
                 .filter(selected)
                 .map(Site.Binding::route)
-                .filter(route -> route.h2c() && route.options().maxBody() > 0)
-                .map(
-                        route -> "route " + route.address()
-                                + ": max-body blocks gRPC streams from clients, and messages above 48 KiB; remove max-body, and limit the size in the task")
+                .flatMap(route -> warnings(view, route).stream())
                 .toList();
+    }
+
+    public static List<String> warnings(SwarmView view, Route route) {
+        List<String> warnings = new ArrayList<>();
+        String prefix = "route " + route.address() + ": ";
+        if (route.h2c() && route.options().maxBody() > 0) {
+            warnings.add(
+                    prefix
+                            + "max-body blocks gRPC streams from clients, and messages above 48 KiB; remove max-body, and limit the size in the task");
+        }
+        String secret = route.options().authSecret();
+        if (!secret.isEmpty()
+                && view.secret(secret).filter(PasswordList::resemblesDesHashes).isPresent()) {
+            warnings.add(
+                    prefix + "secret " + secret
+                            + " seems to have DES hashes, which Skep reads as plain passwords; create the lines with \"htpasswd -nB USER\"");
+        }
+        return warnings;
     }
 
     private static Optional<String> certificateProblem(CertificateInfo info) {

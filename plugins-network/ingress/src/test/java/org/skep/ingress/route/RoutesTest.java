@@ -15,15 +15,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.monitor.History;
+import org.skep.api.monitor.Series;
+import org.skep.api.monitor.SeriesKey;
+import org.skep.api.swarm.SecretReferences.Use;
 import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.Setting;
 import org.skep.api.swarm.TaskInfo;
 import org.skep.ingress.PasswordController;
 import org.skep.ingress.RouteController;
 import org.skep.ingress.RouteExtension;
+import org.skep.ingress.RouteSecrets;
 import org.skep.ingress.command.RouteMaintenance;
 import org.skep.ingress.command.RouteTargets;
-import org.skep.ingress.monitor.TrafficExplainer;
 import org.skep.ingress.status.RouteStatus;
 import org.skep.testkit.TestService;
 import org.skep.testkit.TestSwarm;
@@ -153,6 +157,45 @@ class RoutesTest {
         assertThatCode(() ->
                         extension.validate(routed("web", "a.test:80,tls=off").definition(), List.of()))
                 .doesNotThrowAnyException();
+    }
+
+    private static TestService inStack(String stack, String name, String routes) {
+        return routed(name, routes).label("com.docker.stack.namespace", stack);
+    }
+
+    private String tls() {
+        return Site.stored(swarm.view()).get(0).tls().toString();
+    }
+
+    @Test
+    void otherStacksKeepTheCertificateOfARemovedService() {
+        TestService blog = inStack("blog", "blog_web", "a.test:80");
+        swarm.deploy(inStack("shop", "shop_web", "a.test/shop:80,tls=secret:pem"));
+        swarm.deploy(blog);
+
+        swarm.removeService("shop_web");
+        swarm.changeLeader();
+        assertThat(tls()).isEqualTo("secret:pem");
+        assertThat(new RouteSecrets(swarm.swarm()).ofService(blog.definition()))
+                .extracting(Use::secret)
+                .containsExactly("pem");
+
+        swarm.deploy(blog.option(Route.OPTION, "a.test:80,tls=off"));
+        assertThat(tls()).isEqualTo("off");
+    }
+
+    @Test
+    void certificateIsResetWithinAStackOrIfTheKeyIsRemoved() {
+        TestService api = inStack("shop", "shop_api", "a.test/api:80,tls=off");
+        swarm.deploy(api);
+        swarm.deploy(inStack("shop", "shop_web", "a.test:80"));
+        swarm.removeService("shop_api");
+        assertThat(tls()).isEqualTo("internal");
+
+        swarm.deploy(api);
+        swarm.deploy(inStack("blog", "blog_web", "a.test/blog:80"));
+        swarm.deploy(api.option(Route.OPTION, "a.test/api:80"));
+        assertThat(tls()).isEqualTo("internal");
     }
 
     @Test
@@ -293,13 +336,53 @@ class RoutesTest {
     }
 
     @Test
+    void warnsAboutAListOfOnlyDesHashes() {
+        swarm.setSecret("users", "ann:hunter2abcdeE");
+        String id = swarm.deploy(routed("web", "a.test:80,auth=secret:users"));
+        assertThat(String.join(" ", extension.explain(id)))
+                .contains("secret users seems to have DES hashes")
+                .doesNotContain("hunter2");
+
+        swarm.setSecret("users", "ann:hunter2abcdeE\nbob:two");
+        assertThat(extension.explain(id)).hasSize(1);
+    }
+
+    @Test
     void warnsThatMaxBodyBlocksStreams() {
         String id = swarm.deploy(routed("web", "a.test:80,protocol=h2c,max-body=1M b.test:80,max-body=1M"));
 
-        assertThat(new TrafficExplainer(swarm.swarm()).explain(id))
+        assertThat(extension.explain(id))
+                .filteredOn(line -> line.contains("max-body"))
                 .singleElement()
                 .asString()
                 .startsWith("route a.test: max-body blocks gRPC streams");
+    }
+
+    @Test
+    void explanationDoesNotCallAFailingRouteReady() {
+        String id = swarm.deploy(routed("web", "a.test:80,tls=off b.test:80,tls=off"));
+        swarm.runTasks("web");
+        extension.bindHistory(new History() {
+            @Override
+            public Series read(SeriesKey key, Duration range) {
+                return new Series(
+                        swarm.now(),
+                        Duration.ofSeconds(10),
+                        List.of(key.subject().equals("a.test") ? 54.0 : 0.0));
+            }
+
+            @Override
+            public List<SeriesKey> keys(String kind, String subject) {
+                return List.of();
+            }
+        });
+
+        assertThat(extension.explain(id))
+                .satisfiesExactly(
+                        line -> assertThat(line)
+                                .startsWith("route a.test: requests are failing")
+                                .contains("54%"),
+                        line -> assertThat(line).isEqualTo("route b.test: Ready"));
     }
 
     @Test

@@ -107,6 +107,8 @@ public final class ServiceCreate implements ShellCommand, DynamicFlags {
                 : draft.build();
         Service service = control.services().create(spec, Requesters.of(session));
         LocalNetworkWarning.warn(service, control, session);
+        serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
+        session.err().flush();
         return waitOptions.printAndWait(
                 session, service.getId(), quiet -> new ServiceConvergence(control, clock, session)
                         .await(service, Goal.CHANGED, quiet));

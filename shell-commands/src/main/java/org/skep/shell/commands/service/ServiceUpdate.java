@@ -103,6 +103,8 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags {
         }
         Service service = ConflictRetry.run(() -> update(flags, session));
         LocalNetworkWarning.warn(service, control, session);
+        serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
+        session.err().flush();
         Goal goal = rollback ? Goal.ROLLED_BACK : Goal.after(service);
         return waitOptions.printAndWait(session, reference, quiet -> new ServiceConvergence(control, clock, session)
                 .await(service, goal, quiet));

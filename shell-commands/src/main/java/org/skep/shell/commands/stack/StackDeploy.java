@@ -217,9 +217,14 @@ public final class StackDeploy implements ShellCommand, DynamicFlags {
                 .setRollbackOnFailure(rollsBack)
                 .build();
         // rehearse() is a dry run of the deploy.
-        return dryRun
+        List<StackChange> changes = dryRun
                 ? control.stacks().rehearse(stack, spec, prune)
                 : control.stacks().deploy(stack, spec, prune, Requesters.of(session), commit);
+        spec.getServicesList().stream()
+                .flatMap(service -> serviceOptions.warnings(service).stream())
+                .forEach(line -> session.err().println("warning: " + line));
+        session.err().flush();
+        return changes;
     }
 
     private SwarmBuilds.Reservation reserveImages(Project project) throws InterruptedException {

@@ -53,6 +53,14 @@ public interface ServiceExtension {
         return Map.of();
     }
 
+    /**
+     * Returns warnings about a valid service that has at least one of the options. Called on the node that runs {@code
+     * service create}, {@code service update} or {@code stack deploy}, after the leader has accepted the change.
+     */
+    default List<String> warnings(ServiceDefinition service) {
+        return List.of();
+    }
+
     /** Returns lines for {@code service explain}. Called on the leader, for any service. */
     default List<String> explain(String serviceId) {
         return List.of();

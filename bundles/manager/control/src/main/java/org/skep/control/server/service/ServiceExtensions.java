@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -367,29 +368,38 @@ public final class ServiceExtensions implements ServiceOptions {
         }
     }
 
+    @Override
+    public List<String> warnings(ServiceSpec spec) {
+        return extensions.all().stream()
+                .filter(extension -> hasAnyOption(spec, options(extension)))
+                .flatMap(extension -> lines(extension, service -> service.warnings(new SpecDefinition(spec))))
+                .toList();
+    }
+
     /** Returns the extensions' lines for {@code service explain}. A failure of an extension becomes one line. */
     List<Explanation> explain(String serviceId) {
         List<Explanation> explanations = new ArrayList<>();
         for (PluginService<ServiceExtension> extension : extensions.all()) {
-            explanationLines(extension, serviceId).stream()
-                    .limit(MAX_EXPLANATION_LINES)
-                    .map(line -> List.of(line.replaceAll("\\p{Cntrl}", " ")))
-                    .forEach(reasons -> explanations.add(Explanation.newBuilder()
+            lines(extension, service -> service.explain(serviceId))
+                    .forEach(line -> explanations.add(Explanation.newBuilder()
                             .setSubject(extension.owner())
-                            .addAllReasons(reasons)
+                            .addReasons(line)
                             .build()));
         }
         return explanations;
     }
 
-    private static List<String> explanationLines(PluginService<ServiceExtension> extension, String serviceId) {
+    private static Stream<String> lines(
+            PluginService<ServiceExtension> extension, Function<ServiceExtension, List<String>> method) {
+        List<String> lines;
         try {
-            return extension
-                    .start(service -> List.copyOf(service.explain(serviceId)))
+            lines = extension
+                    .start(service -> List.copyOf(method.apply(service)))
                     .getOrCancel();
         } catch (SkepException e) {
-            return List.of(e.line());
+            lines = List.of(e.line());
         }
+        return lines.stream().limit(MAX_EXPLANATION_LINES).map(line -> line.replaceAll("\\p{Cntrl}", " "));
     }
 
     private static String name(ServiceSpec spec) {
