@@ -92,14 +92,27 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
         if (!isReplacingTasks(service)) {
             return new ServingRoutes(old, next, isPromoted(service));
         }
+        boolean isUpdate = definitions.stream().distinct().count() > 1;
         // The service does not store the revision that a rollback replaces, but that revision's routes are served.
         List<Route> stored = served.stream()
                 .filter(binding -> binding.serviceId().equals(service.id()))
                 .map(Site.Binding::route)
+                // A user's change of a password or a subnet applies to both revisions at once.
+                .map(route -> next.stream()
+                        .filter(changed -> isUpdate
+                                && changed.address().equals(route.address())
+                                && protectsInSameWays(changed.options(), route.options()))
+                        .findFirst()
+                        .orElse(route))
                 .toList();
         boolean hasOldTasks = view.tasks(service.id()).stream()
                 .anyMatch(task -> task.outdated() && task.state() == TaskInfo.State.RUNNING);
         return new ServingRoutes(hasOldTasks ? (old.equals(next) ? stored : old) : next, next, true);
+    }
+
+    private static boolean protectsInSameWays(RouteOptions changed, RouteOptions served) {
+        return (served.authSecret().isEmpty() || !changed.authSecret().isEmpty())
+                && (served.allow().isEmpty() || !changed.allow().isEmpty());
     }
 
     private static List<Route> parse(ServiceDefinition service, List<Ignored> ignored) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.command.ListOptions;
 import org.skep.api.stack.StackSource;
@@ -29,6 +30,7 @@ import org.skep.control.server.content.ContentMethods;
 import org.skep.git.GitSecrets;
 import org.skep.git.GitStackSource;
 import org.skep.git.SyncController;
+import org.skep.ingress.route.Site;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Mount;
@@ -576,5 +578,54 @@ class ReleaseScenariosTest {
         deploy(FIRST);
 
         assertThat(shop.history().get(1).getRelease().getResult()).isEqualTo(Result.SUCCEEDED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, secret2", "false, secret1"})
+    void rollbackWithoutARecordKeepsOnlyARotationBeforeTheRelease(boolean rotated, String expected)
+            throws InterruptedException {
+        setFeatureLevel(FeatureLevel.RELEASES);
+        deploy(FIRST);
+        if (rotated) {
+            shop.updateContent(ADMIN, ContentMethods.SECRETS, "shop_secret", "secret2");
+            shop.swarm.settle();
+        }
+        deploy(FIRST.with(Key.SECRET, "secret2").with(Key.IMAGE, "crash2"));
+        setFeatureLevel(FeatureLevel.KNOWN);
+
+        rollBack();
+
+        assertThat(shop.ingress.localView().secret("shop_secret").map(SecretValue::reveal))
+                .contains(expected);
+    }
+
+    @Test
+    void restoreStopsNoTaskForAnImageThatIsGone() throws InterruptedException {
+        deploy(FIRST);
+        BackupContent backup = shop.swarm.backUp();
+        deploy(FIRST.with(Key.IMAGE, "good2"));
+        shop.swarm.agents.missingImages.add("app:good1");
+
+        assertRefused("IMAGE_MISSING", "no such image: app:good1", () -> shop.restoreStack(ADMIN, STACK, backup));
+    }
+
+    @Test
+    void changedPasswordAppliesDuringARollingUpdate() throws InterruptedException {
+        for (String name : List.of("shop_users", "shop_team")) {
+            shop.as(ADMIN).call(leader -> leader.createSecret(ShopFiles.secret(name, "ann:password")));
+        }
+        Facts files = FIRST.with(Key.AUTH, "shop_users");
+        deploy(files);
+        deploy(ADMIN, withWeb(files.with(Key.IMAGE, "good2"), web -> web.getUpdateBuilder()
+                .getDelayBuilder()
+                .setSeconds(600)));
+
+        shop.updateWeb(ADMIN, web -> ShopFiles.setRoutes(web, files.with(Key.AUTH, "shop_team")));
+        shop.swarm.settle();
+
+        assertThat(shop.swarm.runningImages(WEB)).contains("app:good1");
+        assertThat(Site.routes(Site.stored(shop.ingress.localView())))
+                .extracting(route -> route.options().authSecret())
+                .containsExactly("shop_team");
     }
 }

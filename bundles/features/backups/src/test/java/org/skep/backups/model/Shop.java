@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -28,6 +29,7 @@ import org.skep.ingress.PasswordController;
 import org.skep.ingress.RouteController;
 import org.skep.ingress.RouteExtension;
 import org.skep.ingress.RouteSecrets;
+import org.skep.ingress.release.ClosedPortCheck;
 import org.skep.plugin.host.PluginSwarm;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.IngressNetwork;
@@ -98,6 +100,7 @@ final class Shop implements AutoCloseable {
     void startPlugins() {
         swarm.start("ingress", new RouteController());
         swarm.start("ingress", new PasswordController());
+        swarm.start("ingress", new ClosedPortCheck(tasks -> Map.of()));
         swarm.start("git", gitController);
     }
 

@@ -15,6 +15,7 @@ import org.skep.control.server.service.SpecMerge;
 import org.skep.control.server.stack.StackObjects.Key;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Times;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.revision.ReleaseRecord;
 import org.skep.protocol.revision.Revision;
@@ -42,7 +43,7 @@ final class ReleaseUndo {
         this.serving = StackObjects.serving(new StackMembers(history.stack(), view));
         this.fromFiles = number != 0 || !history.newest().hasRecord();
         ReleaseRecord record = fromFiles
-                ? compareFiles(view, history, history.target(number))
+                ? compareFiles(view, history, number)
                 : history.newest().getRecord();
         this.before = StackObjects.of(record.getBefore());
         this.after = StackObjects.of(record.getAfter());
@@ -64,7 +65,8 @@ final class ReleaseUndo {
                 .setReplaced(StackObjects.toSpec(replaced));
     }
 
-    private static ReleaseRecord compareFiles(View view, ReleaseHistory history, Revision target) {
+    private static ReleaseRecord compareFiles(View view, ReleaseHistory history, long number) {
+        Revision target = history.target(number);
         Map<Key, Message> before = StackObjects.of(target.getStack());
         Map<Key, Message> after = StackObjects.of(history.newest().getStack());
         before.replaceAll((key, object) -> after.get(key) instanceof ServiceSpec newest
@@ -81,7 +83,21 @@ final class ReleaseUndo {
                                         || SpecsInUse.isRollback(
                                                 service.getUpdateStatus().getState()))
                                 .isEmpty());
+        if (number == 0) {
+            Revision first = history.newestFirst().get(history.newestFirst().indexOf(target) - 1);
+            before.replaceAll((key, object) -> predates(view, key, first) ? after.getOrDefault(key, object) : object);
+        }
         return compare(before, after, replaced).build();
+    }
+
+    /** Whether a secret or config had its newest content before the release, as after a rotation. */
+    private static boolean predates(View view, Key key, Revision release) {
+        return ContentKind.ALL.stream()
+                .filter(kind -> kind.noun().equals(key.noun()))
+                .map(kind -> new ContentReader<>(kind, view))
+                .flatMap(contents -> contents.firstVersions().named(key.name()).map(contents::newest).stream())
+                .anyMatch(newest -> Times.instant(newest.meta().getCreatedAt())
+                        .isBefore(Times.instant(release.getMeta().getCreatedAt())));
     }
 
     /** Returns the objects that a rollback changes. */

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.ManagerStore;
@@ -28,8 +29,8 @@ import org.skep.store.RegistryAuthInjector;
 import org.skep.store.View;
 
 /**
- * Refuses a deploy that removes a running service, and creates a service whose image no node can get. A renamed service
- * and a service with a new mode have no update, in which the orchestrator would pull the image first.
+ * Refuses to stop a running service for an image that no node can get. A renamed service, a service with a new mode and
+ * a restored service have no rolling update, in which the orchestrator would pull the image first.
  */
 record ReplacementImages(ManagerStore store, View view) {
     /** A missing image fails quickly, so a slower pull is not known to fail. */
@@ -44,25 +45,45 @@ record ReplacementImages(ManagerStore store, View view) {
                         .isEmpty())
                 .map(spec -> spec.getAnnotations().getName())
                 .collect(Collectors.toSet());
-        Optional<Service> stopped = created.isEmpty()
-                ? Optional.empty()
-                : new StackMembers(stack, view)
+        boolean stopsTasks = !created.isEmpty()
+                && new StackMembers(stack, view)
                         .services().stream()
-                                .filter(service ->
-                                        removed.test(service.getSpec()) || created.contains(Names.of(service)))
-                                .filter(service -> view.tasks().ofService(service.getId()).stream()
-                                        .anyMatch(task -> task.getStatus().getState() == TaskState.RUNNING))
-                                .findFirst();
-        stopped.ifPresent(service -> dryRun.get().stream()
-                .filter(change -> change.hasAfter() && created.contains(change.getName()))
-                .forEach(change -> findError(change.getAfter().getTask()).ifPresent(error -> {
-                    throw SkepException.state(
-                            "IMAGE_MISSING",
-                            "cannot remove the running service " + Names.of(service)
-                                    + ", because no node can get the image of the new service " + change.getName()
-                                    + ": " + error,
-                            "nothing has changed; push or correct the image, and deploy again");
-                })));
+                                .anyMatch(service -> (removed.test(service.getSpec())
+                                                || created.contains(Names.of(service)))
+                                        && runningImages(service).findAny().isPresent());
+        if (stopsTasks) {
+            dryRun.get().stream()
+                    .filter(change -> change.hasAfter() && created.contains(change.getName()))
+                    .forEach(this::requireImage);
+        }
+    }
+
+    void checkRestore(String stack, Supplier<List<StackChange>> dryRun) {
+        Set<String> running = new StackMembers(stack, view)
+                .services().stream().flatMap(this::runningImages).collect(Collectors.toSet());
+        if (!running.isEmpty()) {
+            dryRun.get().stream()
+                    .filter(change -> change.hasAfter()
+                            && !running.contains(
+                                    change.getAfter().getTask().getContainer().getImage()))
+                    .forEach(this::requireImage);
+        }
+    }
+
+    private Stream<String> runningImages(Service service) {
+        return view.tasks().ofService(service.getId()).stream()
+                .filter(task -> task.getStatus().getState() == TaskState.RUNNING)
+                .map(task -> task.getSpec().getContainer().getImage());
+    }
+
+    private void requireImage(StackChange change) {
+        findError(change.getAfter().getTask()).ifPresent(error -> {
+            throw SkepException.state(
+                    "IMAGE_MISSING",
+                    "cannot replace running tasks, because no node can get the image of service " + change.getName()
+                            + ": " + error,
+                    "nothing has changed; provide the image, or remove the running services first");
+        });
     }
 
     /** An image that the registry lacks may exist on a single node. */

@@ -287,6 +287,10 @@ public final class StackOperations implements ControlMethods {
                     spec.getServicesList(),
                     isRemoved(saved.stack(), all -> true),
                     StackObjects.secretData(spec));
+            if (!dryRun) {
+                new ReplacementImages(store, store.localView())
+                        .checkRestore(saved.stack(), () -> restore(saved, by, true, lastChange));
+            }
         }
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ true);
         return DryRunAbort.update(store, dryRun, tx -> Stream.of(
