@@ -24,6 +24,7 @@ import org.skep.control.status.ServiceState;
 import org.skep.git.GitStackSource;
 import org.skep.git.SyncController;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.access.UserRole;
 import org.skep.protocol.control.CreateServiceRequest;
 import org.skep.protocol.revision.Revision;
@@ -108,6 +109,11 @@ final class Sequence implements AutoCloseable {
         }
         invariants.check();
         data.check();
+        // A resumed update pauses again only after the restart delay of its crashing task.
+        for (int second = 0; model.paused && shop.web().getUpdateStatus().getState() != UpdateState.PAUSED; second++) {
+            assertThat(second).as("the time until a failing update pauses").isLessThan(600);
+            shop.swarm.advance(Duration.ofSeconds(1));
+        }
     }
 
     private void act() throws IOException, InterruptedException {
