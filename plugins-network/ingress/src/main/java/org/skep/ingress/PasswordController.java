@@ -11,6 +11,7 @@ import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
+import org.skep.ingress.route.PasswordChange;
 import org.skep.ingress.route.Passwords;
 import org.skep.ingress.route.Site;
 
@@ -41,12 +42,20 @@ public final class PasswordController implements Controller {
                     .orElseGet(() -> UUID.randomUUID().toString());
             Passwords desired = Passwords.of(secret, view.secret(secret), salt);
             if (!stored.equals(Optional.of(desired))) {
-                swarm.update(tx -> tx.put(Passwords.TYPE, secret, desired));
+                swarm.update(tx -> {
+                    tx.put(Passwords.TYPE, secret, desired);
+                    if (stored.isPresent()) {
+                        tx.put(PasswordChange.TYPE, secret, new PasswordChange(swarm.now()));
+                    }
+                });
             }
         }
         for (Resource<Passwords> stored : view.resources(Passwords.TYPE)) {
             if (!secrets.contains(stored.name())) {
-                swarm.update(tx -> tx.delete(Passwords.TYPE, stored.name()));
+                swarm.update(tx -> {
+                    tx.delete(Passwords.TYPE, stored.name());
+                    tx.delete(PasswordChange.TYPE, stored.name());
+                });
             }
         }
         return Optional.empty();

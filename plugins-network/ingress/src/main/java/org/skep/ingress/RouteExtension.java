@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -16,6 +17,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.monitor.History;
 import org.skep.api.monitor.Unit;
 import org.skep.api.swarm.LimitedChange;
+import org.skep.api.swarm.ReleaseInfo;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.ServiceInfo;
@@ -25,6 +27,7 @@ import org.skep.api.swarm.SwarmView;
 import org.skep.ingress.route.IngressSettings;
 import org.skep.ingress.route.LimitedRoutes;
 import org.skep.ingress.route.NodeProblem;
+import org.skep.ingress.route.PasswordChange;
 import org.skep.ingress.route.ProxySettings;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.route.RouteParser;
@@ -38,6 +41,8 @@ import org.skep.ingress.text.Texts;
 /** Declares and validates the route option, and explains a service's routes. */
 @Component(service = ServiceExtension.class)
 public final class RouteExtension implements ServiceExtension {
+
+    private static final ServiceOption CANARY = ServiceOption.value("update.canary", "COUNT", "");
 
     private final Swarm swarm;
     private final TargetProbe probe;
@@ -102,8 +107,10 @@ public final class RouteExtension implements ServiceExtension {
         try {
             // The local state may still lack a secret of the same deploy.
             SwarmView view = swarm.view();
-            return RouteTable.parse(service).stream()
-                    .flatMap(route -> RouteStatus.warnings(view, route).stream())
+            return Stream.concat(
+                            RouteTable.parse(service).stream()
+                                    .flatMap(route -> RouteStatus.warnings(view, route).stream()),
+                            passwordWarnings(view, service))
                     .toList();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -133,6 +140,19 @@ public final class RouteExtension implements ServiceExtension {
         lines.addAll(RouteStatus.warnings(view, binding -> binding.serviceId().equals(serviceId)));
         lines.addAll(NodeProblem.describeAll(view));
         return lines;
+    }
+
+    private static Stream<String> passwordWarnings(SwarmView view, ServiceDefinition service) {
+        List<ReleaseInfo> releases = service.stack().map(view::releases).orElse(List.of());
+        boolean canaries = !service.option(CANARY).orElse("0").equals("0");
+        return view.service(service.name()).stream()
+                .flatMap(stored -> RouteTable.parse(stored.effectiveDefinition()).stream())
+                .map(route -> route.options().authSecret())
+                .distinct()
+                .filter(secret -> !secret.isEmpty() && PasswordChange.precedesSuccess(view, secret, releases, canaries))
+                .map(secret -> "service " + service.name() + ": the changed password list " + secret
+                        + " also applies to the old tasks, and stays after \"service rollback\"; to undo a deploy's change of the list, run \"stack rollback "
+                        + service.stack().orElseThrow() + "\"");
     }
 
     private String describe(RouteStatus route) {

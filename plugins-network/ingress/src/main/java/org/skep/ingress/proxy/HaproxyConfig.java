@@ -88,10 +88,12 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
                 + defaults()
                 + listeners()
                 + log()
+                + UnansweredRequests.STREAM_RULES
                 + headerRules()
                 + routingRules()
                 + dashboard()
-                + OptionRules.TABLES;
+                + OptionRules.TABLES
+                + UnansweredRequests.STREAM_TABLE;
     }
 
     private String global(String socket) throws IOException {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 import org.skep.ingress.traffic.NodeTraffic;
 import org.skep.ingress.traffic.OpenRequests;
 
@@ -18,6 +19,19 @@ import org.skep.ingress.traffic.OpenRequests;
  * {@link OpenRequests}. Not thread-safe.
  */
 final class UnansweredRequests {
+    /** Counts each server's responses that are meant to stay open. */
+    static final String STREAM_RULES = """
+                acl stream status 101
+                acl stream res.hdr(content-type) -i -m beg text/event-stream application/grpc
+                acl stream res.hdr(content-type) -i -m beg application/x-ndjson multipart/x-mixed-replace
+                http-response track-sc2 srv_name table streams if stream
+            """;
+
+    static final String STREAM_TABLE =
+            "backend streams\n    stick-table type string len 64 size 100k expire 30m store conn_cnt,conn_cur\n";
+
+    private static final Pattern STREAM_ENTRY = Pattern.compile("key=(\\S+) .*conn_cnt=(\\d+) conn_cur=(\\d+)");
+
     /** The columns of {@code show stat} that count the other ends of a session. One session can add to two columns. */
     private static final List<String> RESULTS = List.of(
             "hrsp_1xx",
@@ -53,6 +67,7 @@ final class UnansweredRequests {
         // The counters start again in a new process.
         if (!socket.equals(polled)) {
             earlierSessions.clear();
+            traffic.openRequests().processReplaced();
             polled = socket;
         }
         Map<String, Long> current = new HashMap<>();
@@ -79,11 +94,31 @@ final class UnansweredRequests {
             long waiting = atMost - current.get(server);
             long recent = sessions.get(server) - oldSessions.getOrDefault(server, 0L);
             long overdue = Math.max(0, waiting - recent);
-            open.merge(Server.taskIdOf(fields[1]), new OpenRequests(waiting, overdue), OpenRequests::plus);
+            open.merge(
+                    Server.taskIdOf(fields[1]),
+                    new OpenRequests(waiting, overdue, column.applyAsLong("scur") - waiting, 0),
+                    OpenRequests::plus);
         }
+        Map<String, Long> streams = subtractStreams(socket, open);
         counted = current;
         earlierSessions.add(sessions);
-        traffic.setOpenRequests(open);
+        traffic.openRequests().set(open, streams);
+    }
+
+    /** Returns how many streams each task has started. */
+    private static Map<String, Long> subtractStreams(AdminSocket socket, Map<String, OpenRequests> byTask)
+            throws IOException {
+        Map<String, Long> streams = new HashMap<>();
+        STREAM_ENTRY.matcher(socket.run("show table streams")).results().forEach(entry -> {
+            long started = Long.parseLong(entry.group(2));
+            long open = Long.parseLong(entry.group(3));
+            byTask.computeIfPresent(
+                    Server.taskIdOf(entry.group(1)),
+                    (task, requests) -> requests.plus(
+                            new OpenRequests(0, 0, -Math.min(open, requests.responding()), started - open)));
+            streams.merge(Server.taskIdOf(entry.group(1)), started, Long::sum);
+        });
+        return streams;
     }
 
     private void count(ProxyPlan plan, String serverName, long requests) {

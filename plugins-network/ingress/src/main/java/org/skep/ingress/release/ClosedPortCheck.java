@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.swarm.Controller;
+import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.api.swarm.Swarm;
@@ -21,10 +23,12 @@ import org.skep.api.swarm.Topic;
 import org.skep.api.swarm.UpdateInfo;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.route.TaskProbe;
+import org.skep.ingress.traffic.RequestResult;
 
 /**
  * Holds the promotion of canaries that do not listen on the port of a route, and fails an update whose new task does not
- * listen in time. The proxy sends no requests to such a task, so the task has no errors.
+ * listen in time. The proxy sends no requests to such a task, so the task has no errors. Canaries that listen, but
+ * complete no request, are held and fail in the same way.
  */
 @Component(service = Controller.class)
 public final class ClosedPortCheck implements Controller {
@@ -36,16 +40,24 @@ public final class ClosedPortCheck implements Controller {
 
     private static final Duration PROMOTION_POLL_INTERVAL = Duration.ofMillis(250);
 
-    /** The orchestrator adds this check to all canaries with routes. Users do not set the option. */
-    private static final ServiceOption OPEN_PORTS = ServiceOption.toggle("update.open-ports", "");
+    /** The nodes count their open requests every two seconds. */
+    private static final Duration REPORT_DELAY = Duration.ofSeconds(4);
 
+    /** The orchestrator adds this check to all canaries with routes. Users do not set the option. */
+    static final ServiceOption OPEN_PORTS = ServiceOption.toggle("update.open-ports", "");
+
+    private final NodeQueries queries;
     private final TaskProbe probe;
 
     /** By task ID. */
     private final Map<String, Instant> closedSince = new HashMap<>();
 
+    /** By service ID. */
+    private final Map<String, Instant> hangingSince = new HashMap<>();
+
     @Activate
-    public ClosedPortCheck(@Reference TaskProbe probe) {
+    public ClosedPortCheck(@Reference NodeQueries queries, @Reference TaskProbe probe) {
+        this.queries = queries;
         this.probe = probe;
     }
 
@@ -75,15 +87,23 @@ public final class ClosedPortCheck implements Controller {
         Map<String, Integer> closed = newTasks.isEmpty() ? Map.of() : probe.findClosedPorts(newTasks.keySet());
         closedSince.keySet().retainAll(closed.keySet());
         for (Map.Entry<String, Integer> task : closed.entrySet()) {
-            failAfterTimeout(swarm, newTasks.get(task.getKey()), task.getKey(), task.getValue());
+            failAfterTimeout(
+                    swarm,
+                    newTasks.get(task.getKey()),
+                    closedSince.computeIfAbsent(task.getKey(), id -> swarm.now()),
+                    "task " + task.getKey() + " has not accepted connections on port " + task.getValue(),
+                    "check the route's port, or add a health check if the task starts slowly");
         }
         List<ServiceInfo> waiting = services.stream()
                 .filter(service -> service.checkedUpdate()
                         .filter(update -> update.waitsFor(OPEN_PORTS))
                         .isPresent())
                 .toList();
+        Set<String> held = checkRequests(swarm, view, services);
         for (ServiceInfo service : waiting) {
-            passIfListening(swarm, view, service);
+            if (!held.contains(service.id())) {
+                passIfListening(swarm, view, service);
+            }
         }
         if (!waiting.isEmpty()) {
             return Optional.of(PROMOTION_POLL_INTERVAL);
@@ -103,16 +123,49 @@ public final class ClosedPortCheck implements Controller {
         }
     }
 
-    private void failAfterTimeout(Swarm swarm, ServiceInfo service, String taskId, int port)
+    /** Fails the updates whose canaries hang. Returns the IDs of the services that must not be promoted yet. */
+    private Set<String> checkRequests(Swarm swarm, SwarmView view, List<ServiceInfo> updating)
+            throws InterruptedException {
+        List<ServiceInfo> services = updating.stream()
+                .filter(service -> service.checkedUpdate().orElseThrow().stage() == UpdateInfo.Stage.CANARIES_RUNNING)
+                .toList();
+        Map<String, RevisionTraffic> traffic =
+                services.isEmpty() ? Map.of() : RevisionTraffic.collect(queries, view, services, swarm.now());
+        hangingSince.keySet().retainAll(traffic.keySet());
+        Set<String> held = new HashSet<>();
+        for (ServiceInfo service : services) {
+            RevisionTraffic requests = traffic.get(service.id());
+            UpdateInfo update = service.checkedUpdate().orElseThrow();
+            if (requests.hangs(hangingSince.containsKey(service.id()))) {
+                failAfterTimeout(
+                        swarm,
+                        service,
+                        hangingSince.computeIfAbsent(service.id(), id -> swarm.now()),
+                        "the canaries have completed none of their requests",
+                        "see \"service logs\", or increase --update-monitor if requests take that long");
+            } else if (requests.complete()) {
+                hangingSince.remove(service.id());
+            }
+            boolean tooEarly = requests.total(RequestResult.ERROR).oldRequests() > 0
+                    && update.checkpoint()
+                            .filter(since -> swarm.now().isBefore(since.plus(REPORT_DELAY)))
+                            .isPresent();
+            if (update.promoted()
+                    && (tooEarly || requests.completesNothing() || hangingSince.containsKey(service.id()))) {
+                held.add(service.id());
+            }
+        }
+        return held;
+    }
+
+    private static void failAfterTimeout(Swarm swarm, ServiceInfo service, Instant since, String problem, String hint)
             throws InterruptedException {
         UpdateInfo update = service.checkedUpdate().orElseThrow();
         Duration timeout = Collections.max(List.of(MIN_TIMEOUT, update.monitor()));
-        if (swarm.now()
-                .isBefore(closedSince.computeIfAbsent(taskId, id -> swarm.now()).plus(timeout))) {
+        if (swarm.now().isBefore(since.plus(timeout))) {
             return;
         }
-        String reason = "task " + taskId + " has not accepted connections on port " + port + " for "
-                + timeout.toSeconds() + " s; check the route's port, or add a health check if the task starts slowly";
+        String reason = problem + " for " + timeout.toSeconds() + " s; " + hint;
         swarm.update(tx -> tx.service(service.id())
                 .flatMap(ServiceInfo::checkedUpdate)
                 .filter(current -> !current.failed() && current.startedAt().equals(update.startedAt()))

@@ -13,7 +13,7 @@ import org.skep.ingress.traffic.RevisionTrafficQuery.Period;
  * @param oldRequests the number of requests that the old tasks' share rests on
  */
 record ErrorComparison(long newRequests, long newErrors, long oldRequests, double oldShare) {
-    private static final long MIN_ERRORS = 5;
+    static final long MIN_ERRORS = 5;
     /** Equal revisions reach this log-likelihood ratio about once in 250,000 comparisons. */
     private static final double MIN_EVIDENCE = 10;
     /** How many requests from before the update count, for an update whose revisions hardly overlap. */

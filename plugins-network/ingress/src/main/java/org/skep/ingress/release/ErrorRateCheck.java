@@ -22,7 +22,8 @@ import org.skep.ingress.route.TaskProbe;
 /**
  * The check {@code --update-max-error-rate}. Compares the revisions throughout an update, and passes a checkpoint after
  * the monitoring period. The counts are on the nodes, so a new leader continues the comparison. A checkpoint also
- * waits while a new task does not listen, until {@link ClosedPortCheck} fails the update.
+ * waits while a new task does not listen or canaries complete no request, until
+ * {@link ClosedPortCheck} fails the update.
  */
 @Component(service = Controller.class)
 public final class ErrorRateCheck implements Controller {
@@ -89,6 +90,7 @@ public final class ErrorRateCheck implements Controller {
         return update.waitsFor(ReleaseOptions.MAX_ERROR_RATE)
                 && (traffic.tasks().newTasks().isEmpty()
                         || traffic.complete()
+                                && (update.stage() == UpdateInfo.Stage.ROLLING || !traffic.completesNothing())
                                 && !now.isBefore(
                                         update.checkpoint().orElseThrow().plus(period)));
     }

@@ -2,6 +2,7 @@ package org.skep.ingress.release;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -78,9 +79,16 @@ public final class ReleaseOptions implements ServiceExtension {
                 .flatMap(ServiceInfo::checkedUpdate)
                 .filter(update -> options().stream().anyMatch(update::waitsFor))
                 .isPresent();
-        return OlderNodes.withProxy(view).stream()
-                .filter(node -> waits)
-                .map(node -> "the update waits until Skep on node " + node + " is upgraded")
+        Optional<String> held = view.service(serviceId)
+                .flatMap(ServiceInfo::checkedUpdate)
+                .filter(update -> update.promoted() && update.waitsFor(ClosedPortCheck.OPEN_PORTS))
+                .map(update ->
+                        "the promotion also waits while the canaries have had requests, but have completed none");
+        return Stream.concat(
+                        held.stream(),
+                        OlderNodes.withProxy(view).stream()
+                                .filter(node -> waits)
+                                .map(node -> "the update waits until Skep on node " + node + " is upgraded"))
                 .toList();
     }
 

@@ -106,7 +106,7 @@ public final class RevisionSection implements DashboardSection {
     private static Row row(Cell label, long requests, Stream<Long> failures, OpenRequests open, String path) {
         List<Cell> cells = new ArrayList<>(List.of(label, Cell.of(Long.toString(requests))));
         failures.forEach(count -> cells.add(Cell.of(Unit.PERCENT.format(100.0 * count / requests))));
-        cells.addAll(List.of(Cell.of(Long.toString(open.waiting())), Cell.of(path)));
+        cells.addAll(List.of(Cell.of(Long.toString(open.unfinished())), Cell.of(path)));
         return new Row(cells, List.of());
     }
 }

@@ -125,6 +125,53 @@ record RevisionTraffic(RevisionTrafficQuery.Update tasks, List<Traffic> nodes, b
                 && failures.oldErrors() < requests.oldRequests();
     }
 
+    /** Whether the new tasks have had requests other than streams, and only the old tasks have completed any. */
+    boolean completesNothing() {
+        return newCompletedNothing()
+                && incompleteTotals().stream().anyMatch(total -> total.oldErrors() < total.oldRequests());
+    }
+
+    private boolean newCompletedNothing() {
+        List<Period> totals = incompleteTotals();
+        return newOpen().unfinished() + newIncomplete() > 0
+                && totals.stream().allMatch(total -> total.newErrors() == total.newRequests());
+    }
+
+    /**
+     * Whether the new tasks complete nothing, and neither chance nor the service's long requests explain that.
+     *
+     * @param hungBefore whether the last result was true; the old tasks' counts may have expired since
+     */
+    boolean hangs(boolean hungBefore) {
+        long oldLong =
+                oldOpen().unfinished() + details().mapToLong(Details::oldSlow).sum();
+        return (hungBefore ? newCompletedNothing() : completesNothing())
+                && (newOpen().unfinished() > oldLong || newIncomplete() >= ErrorComparison.MIN_ERRORS);
+    }
+
+    private long newIncomplete() {
+        long ended =
+                incompleteTotals().stream().mapToLong(Period::newErrors).max().orElseThrow();
+        return Math.max(0, ended - newOpen().endedStreams());
+    }
+
+    /** The last minute is not enough, because the old tasks get no requests while all clients wait for a new task. */
+    private List<Period> incompleteTotals() {
+        return List.of(
+                incomplete(recent(RequestResult.ERROR), recent(RequestResult.ABANDONED)),
+                incomplete(
+                        series(RequestResult.ERROR, /* longTerm= */ true),
+                        series(RequestResult.ABANDONED, /* longTerm= */ true)));
+    }
+
+    /** Returns the total, with the abandoned requests as further errors. */
+    private static Period incomplete(List<Period> errors, List<Period> abandoned) {
+        return Stream.concat(
+                        errors.stream(),
+                        abandoned.stream().map(period -> new Period(0, 0, period.oldErrors(), 0, period.newErrors())))
+                .reduce(new Period(0, 0, 0, 0, 0), Period::plus);
+    }
+
     /** Returns the requests of the last minute, with the given result as the errors. */
     Period total(RequestResult result) {
         return recent(result).stream().reduce(new Period(0, 0, 0, 0, 0), Period::plus);

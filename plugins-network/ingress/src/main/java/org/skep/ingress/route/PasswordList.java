@@ -16,8 +16,9 @@ import org.skep.api.swarm.SecretValue;
  *
  * @param credentials the accepted texts {@code user:password}
  * @param hashes by user
+ * @param ignored the problem of each line that permits no login
  */
-public record PasswordList(List<SecretValue> credentials, Map<String, SecretValue> hashes) {
+public record PasswordList(List<SecretValue> credentials, Map<String, SecretValue> hashes, List<String> ignored) {
 
     private static final int MAX_USERS = 1_000;
     private static final int MAX_HASHED_USER_BYTES = 100;
@@ -26,12 +27,24 @@ public record PasswordList(List<SecretValue> credentials, Map<String, SecretValu
     /** Includes unsupported and damaged hashes, whose text must not become the password. */
     private static final Pattern HASH = Pattern.compile(
             "\\\\?\\${1,2}(apr1|2[abxy]?|[13567]|g?y|sha1|md5|scrypt|P|H|(argon2|pbkdf2|bcrypt)[\\w-]*)\\\\?\\$.*"
-                    + "|\\{(S?SHA\\d*|S?MD5|CRYPT)}.*");
+                    + "|\\{(?!PLAIN})([A-Z][A-Z0-9._-]+|(?i:s?sha|s?md[45]|[bs]?crypt|argon2|pbkdf2|noop)[\\w.@-]*)}.*");
+
+    private static final Pattern LOCKED = Pattern.compile("([*!]+|\\*(LK|NP|LOCKED)\\*.*)(:.*)?");
+    private static final Pattern HTDIGEST = Pattern.compile(".*:(\\p{XDigit}{32}){1,2}");
 
     private static final Pattern DES_HASH = Pattern.compile("[./A-Za-z0-9]{12}[.26AEIMQUYcgkosw]");
 
     /** @throws IOException names the first line that cannot be used, without the line's text */
     public static PasswordList parse(SecretValue content) throws IOException {
+        PasswordList list = parseStored(content);
+        if (!list.ignored.isEmpty()) {
+            throw new IOException(list.ignored.get(0));
+        }
+        return list;
+    }
+
+    /** Ignores users without a usable password, because version 0.3 accepted such lines. */
+    static PasswordList parseStored(SecretValue content) throws IOException {
         List<String> lines = TextLines.of(content.reveal().getBytes(StandardCharsets.UTF_8));
         List<Line> users = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
@@ -46,22 +59,32 @@ public record PasswordList(List<SecretValue> credentials, Map<String, SecretValu
         boolean htpasswd = users.stream().anyMatch(Line::isHashed);
         List<SecretValue> credentials = new ArrayList<>();
         Map<String, SecretValue> hashes = new HashMap<>();
+        List<String> ignored = new ArrayList<>();
         for (Line line : users) {
-            if (line.isHashed()) {
-                if (hashes.put(line.user(), line.hash()) != null) {
+            try {
+                if (!line.isHashed()) {
+                    credentials.addAll(line.credentials(htpasswd));
+                } else if (hashes.putIfAbsent(line.user(), line.hash()) != null) {
                     throw line.invalid("repeats a user; remove one of the lines");
                 }
-            } else if (htpasswd && DES_HASH.matcher(line.password()).matches()) {
-                throw line.invalid("seems to have a DES hash, which is not supported" + HINT);
-            } else {
-                // Spaces and quotes are usually not meant literally, but can be part of a password.
-                Stream.of(line.text(), line.user() + ":" + line.password().replaceFirst("^\\{PLAIN}(?=.)", ""))
-                        .distinct()
-                        .map(SecretValue::new)
-                        .forEach(credentials::add);
+            } catch (IOException e) {
+                ignored.add(e.getMessage());
             }
         }
-        return new PasswordList(List.copyOf(credentials), Map.copyOf(hashes));
+        if (ignored.size() == users.size()) {
+            throw new IOException(ignored.get(0));
+        }
+        return new PasswordList(List.copyOf(credentials), Map.copyOf(hashes), List.copyOf(ignored));
+    }
+
+    /** Describes the lines that a usable list ignores. */
+    public static List<String> ignoredLines(SecretValue content) {
+        try {
+            return parseStored(content).ignored();
+        } catch (IOException e) {
+            // The route's status has this error.
+            return List.of();
+        }
     }
 
     /** Whether all lines could come from {@code htpasswd -d}. Such lines are also valid passwords. */
@@ -100,6 +123,23 @@ public record PasswordList(List<SecretValue> credentials, Map<String, SecretValu
         /** An exclamation mark before a hash locks the user. */
         boolean isHashed() {
             return HASH.matcher(password.replaceFirst("^!+", "")).matches();
+        }
+
+        List<SecretValue> credentials(boolean htpasswd) throws IOException {
+            if (LOCKED.matcher(password).matches()) {
+                throw invalid("has a locked user; remove the line, or start the line with #");
+            }
+            if (HTDIGEST.matcher(password).matches()) {
+                throw invalid("seems to come from htdigest, which is not supported" + HINT);
+            }
+            if (htpasswd && DES_HASH.matcher(password.replaceAll("^!+|:.*", "")).matches()) {
+                throw invalid("seems to have a DES hash, which is not supported" + HINT);
+            }
+            // Spaces and quotes are usually not meant literally, but can be part of a password.
+            return Stream.of(text, user + ":" + password.replaceFirst("^\\{PLAIN}([^:]+).*", "$1"))
+                    .distinct()
+                    .map(SecretValue::new)
+                    .toList();
         }
 
         /** A Compose label doubles the dollar signs, and nginx permits a comment after another colon. */

@@ -31,7 +31,7 @@ public record Passwords(
     public static Passwords of(String secret, Optional<SecretValue> content, String salt) {
         try {
             PasswordList list =
-                    PasswordList.parse(content.orElseThrow(() -> new IOException("there is no such secret")));
+                    PasswordList.parseStored(content.orElseThrow(() -> new IOException("there is no such secret")));
             return new Passwords(
                     secret,
                     salt,

@@ -86,6 +86,13 @@ public record RouteStatus(String address, String service, String target, String 
                     prefix + "secret " + secret
                             + " seems to have DES hashes, which Skep reads as plain passwords; create the lines with \"htpasswd -nB USER\"");
         }
+        if (!secret.isEmpty()) {
+            view.secret(secret)
+                    .map(PasswordList::ignoredLines)
+                    .orElse(List.of())
+                    .forEach(problem ->
+                            warnings.add(prefix + "a user of secret " + secret + " cannot log in: " + problem));
+        }
         return warnings;
     }
 

@@ -4,9 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executors;
@@ -39,7 +36,7 @@ public final class NodeTraffic implements Departure {
         return thread;
     });
     private Optional<LogReceiver> receiver = Optional.empty();
-    private volatile Map<String, OpenRequests> openRequests = Map.of();
+    private final OpenRequestTracker openRequests = new OpenRequestTracker();
 
     @Activate
     public NodeTraffic(@Reference NodeConfig config) {
@@ -94,6 +91,7 @@ public final class NodeTraffic implements Departure {
     private void add(String line) {
         Request.observe(line, System.currentTimeMillis()).ifPresent(observed -> {
             counters.add(observed);
+            openRequests.requestEnded(observed.request().task(), observed.result());
             if (observed.logged() && log.append(observed.request())) {
                 writer.schedule(log::flush, FLUSH_MILLIS, TimeUnit.MILLISECONDS);
             }
@@ -119,16 +117,8 @@ public final class NodeTraffic implements Departure {
         }
     }
 
-    /** @param byTask the requests that currently wait for a response */
-    public void setOpenRequests(Map<String, OpenRequests> byTask) {
-        openRequests = Map.copyOf(byTask);
-    }
-
-    OpenRequests openRequests(List<String> tasks) {
-        return tasks.stream()
-                .map(openRequests::get)
-                .filter(Objects::nonNull)
-                .reduce(OpenRequests.NONE, OpenRequests::plus);
+    public OpenRequestTracker openRequests() {
+        return openRequests;
     }
 
     @Override

@@ -98,8 +98,8 @@ public final class RevisionTrafficQuery
         }
         Details details = new Details(
                 series,
-                traffic.openRequests(update.oldTasks()),
-                traffic.openRequests(update.newTasks()),
+                traffic.openRequests().total(update.oldTasks()),
+                traffic.openRequests().total(update.newTasks()),
                 recent.oldSlow);
         return new Traffic(recent.periods(RequestResult.ERROR), recent.paths, Optional.of(details));
     }

@@ -96,6 +96,9 @@ final class EchoTask implements AutoCloseable {
                 in.transferTo(Writer.nullWriter());
             } else if (head.startsWith("GET /hang")) {
                 in.transferTo(Writer.nullWriter());
+            } else if (head.startsWith("GET /stall")) {
+                write(connection, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx");
+                in.transferTo(Writer.nullWriter());
             } else if (head.startsWith("GET /truncated")) {
                 write(connection, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx");
             } else if (head.startsWith("GET /grpc/")) {

@@ -21,6 +21,8 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.testing.Eventually;
 import org.skep.api.testing.Requires;
 import org.skep.ingress.route.Maintenance;
@@ -204,8 +206,9 @@ class RequestLogTest extends HaproxyFixture {
         assertThat(counts("a.test").errors()).as("%s", log).isEqualTo(3);
     }
 
-    @Test
-    void reportsRequestsThatStillWait() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reportsRequestsThatStillWait(boolean reload) throws Exception {
         apply();
         AdminSocket socket = new Haproxy(files).findRunning().orElseThrow();
         UnansweredRequests unanswered = new UnansweredRequests(traffic);
@@ -213,7 +216,7 @@ class RequestLogTest extends HaproxyFixture {
         RevisionTrafficQuery.Arguments update = new RevisionTrafficQuery.Arguments(
                 Map.of("web", new RevisionTrafficQuery.Update(List.of(), List.of("first"), Duration.ofHours(1))));
         Callable<OpenRequests> open = () -> {
-            unanswered.poll(socket, plan());
+            unanswered.poll(new Haproxy(files).findRunning().orElseThrow(), plan());
             return new RevisionTrafficQuery(traffic)
                     .handle(update)
                     .updates()
@@ -224,13 +227,28 @@ class RequestLogTest extends HaproxyFixture {
         };
 
         try (Socket hanging = connect(httpPort);
+                Socket stalled = connect(httpPort);
+                Socket webSocket = connect(httpPort);
                 Socket stream = connect(httpPort)) {
+            EchoTask.write(stalled, "GET /stall HTTP/1.1\r\nHost: a.test\r\n\r\n");
+            EchoTask.readHead(EchoTask.reader(stalled));
+            EchoTask.write(
+                    webSocket,
+                    "GET / HTTP/1.1\r\nHost: a.test\r\nConnection: upgrade\r\nUpgrade: websocket\r\n"
+                            + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n");
+            assertThat(EchoTask.readHead(EchoTask.reader(webSocket))).contains("101");
             EchoTask.write(stream, "GET / HTTP/1.1\r\nHost: a.test\r\nAccept: text/event-stream\r\n\r\n");
             EchoTask.readHead(EchoTask.reader(stream));
             EchoTask.write(hanging, "GET /hang HTTP/1.1\r\nHost: a.test\r\n\r\n");
-            Eventually.eventually("the request waits", () -> open.call().equals(new OpenRequests(1, 0)));
-            Eventually.eventually("the request is overdue", () -> open.call().equals(new OpenRequests(1, 1)));
+            Eventually.eventually("the request waits", () -> open.call().equals(new OpenRequests(1, 0, 1, 0)));
+            Eventually.eventually("the request is overdue", () -> open.call().equals(new OpenRequests(1, 1, 1, 0)));
+            if (reload) {
+                trustedProxies = List.of("192.0.2.0/24");
+                apply();
+                assertThat(open.call()).isEqualTo(new OpenRequests(0, 0, 2, 2));
+                get("a.test", "/");
+            }
         }
-        Eventually.eventually("no request waits", () -> open.call().equals(OpenRequests.NONE));
+        Eventually.eventually("no request waits", () -> open.call().equals(new OpenRequests(0, 0, 0, reload ? 0 : 2)));
     }
 }

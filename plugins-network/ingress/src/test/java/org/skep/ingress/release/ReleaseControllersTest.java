@@ -69,7 +69,8 @@ class ReleaseControllersTest {
         swarm.start(new CanarySplitController());
         swarm.start(new ErrorRateCheck(
                 new FakeNodeQueries(any -> reachable ? Optional.of(node) : Optional.empty()), probe));
-        swarm.start(new ClosedPortCheck(probe));
+        swarm.start(new ClosedPortCheck(
+                new FakeNodeQueries(any -> reachable ? Optional.of(node) : Optional.empty()), probe));
         id = swarm.deploy(web);
         pass(1);
         swarm.deploy(web.image("example:2"));
@@ -188,8 +189,8 @@ class ReleaseControllersTest {
     })
     void comparesRequestsThatStillWait(String situation, int oldWaiting, int oldSlow, int overdue, String message) {
         periods = List.of(new Period(0, 200, 0, 0, 0));
-        details = Optional.of(
-                new Details(List.of(), new OpenRequests(oldWaiting, 0), new OpenRequests(20, overdue), oldSlow));
+        details = Optional.of(new Details(
+                List.of(), new OpenRequests(oldWaiting, 0, 0, 0), new OpenRequests(20, overdue, 0, 0), oldSlow));
         pass(10);
 
         assertThat(service().updateMessage()).as(situation).contains(message);
@@ -250,5 +251,63 @@ class ReleaseControllersTest {
                 .hasMessageContaining("invalid --update-canary-weight '101'");
         assertThatThrownBy(() -> options.validate(web.option(Route.OPTION, "").definition(), List.of()))
                 .hasMessageContaining("the service has no route");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a hang with few connections, true, 4, 0, 0, 0, 0, PAUSED",
+        "a hang in the body, true, 0, 4, 0, 0, 0, PAUSED",
+        "a hang without max-error-rate, false, 1, 0, 0, 0, 0, PAUSED",
+        "a hang whose clients leave, false, 0, 0, 9, 0, 0, PAUSED",
+        "one client that has left, false, 0, 0, 1, 0, 0, UPDATING",
+        "long requests in both revisions, false, 0, 1, 0, 0, 3, UPDATING",
+        "streams that clients have closed, false, 0, 0, 9, 9, 0, NONE",
+        "no requests to the canary, false, 0, 0, 0, 0, 0, NONE"
+    })
+    void promotesNoCanaryThatCompletesNoRequest(
+            String situation,
+            boolean maxErrorRate,
+            int waiting,
+            int responding,
+            int abandoned,
+            int endedStreams,
+            int oldResponding,
+            UpdateState expected)
+            throws InterruptedException {
+        TestService plain = TestService.replicated("web", 2)
+                .option(Route.OPTION, "shop.test:80")
+                .label("skep.update.canary", "1");
+        swarm.deploy((maxErrorRate ? web : plain).image("example:3"));
+        pass(3);
+        // The last minute has no requests, as when all clients wait for the canary.
+        details = Optional.of(new Details(
+                List.of(
+                        new Series(RequestResult.ERROR, true, List.of(new Period(7, 12, 0, abandoned, 0))),
+                        new Series(RequestResult.ABANDONED, true, List.of(new Period(7, 12, 0, abandoned, abandoned)))),
+                new OpenRequests(0, 0, oldResponding, 0),
+                new OpenRequests(waiting, waiting, responding, endedStreams),
+                0));
+        swarm.swarm().update(tx -> tx.promote(id));
+        pass(65);
+
+        assertThat(service().updateState()).as(situation).isEqualTo(expected);
+        assertThat(swarm.runningImages("web")).hasSize(expected == UpdateState.NONE ? 2 : 3);
+        if (expected == UpdateState.UPDATING) {
+            periods = List.of(new Period(0, 0, 0, 1, 0));
+            pass(30);
+            assertThat(swarm.runningImages("web")).containsExactly("example:3", "example:3");
+        }
+    }
+
+    @Test
+    void remembersAHangAfterTheOldTasksCountsHaveExpired() throws InterruptedException {
+        periods = List.of(new Period(0, 3, 0, 0, 0));
+        details = Optional.of(new Details(List.of(), OpenRequests.NONE, new OpenRequests(1, 1, 0, 0), 0));
+        swarm.swarm().update(tx -> tx.promote(id));
+        pass(10);
+        periods = List.of();
+        pass(55);
+
+        assertThat(service().updateMessage()).contains("have completed none of their requests for 60 s");
     }
 }

@@ -1,7 +1,11 @@
 package org.skep.ingress.route;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.swarm.SecretValue;
@@ -18,6 +22,15 @@ class PasswordListTest {
                 "bob:!$apr1$hunter2$XPC44ysAeedToQBx/kZmG0|is damaged",
                 "bob:$2y$15$abcdefghijklmnopqrstuuD6ftFuNdGQp5Ta0Zv1bz0bS1MrCSbrm|costs more",
                 "bob:$apr1$hunter2$XPC44ysAeedToQBx/kZmG0,cat:$apr1$a$b|several users",
+                "bob:*|locked",
+                "bob:!|locked",
+                "bob:!!:19000:0|locked",
+                "bob:*LK*|locked",
+                "bob:!hunter2abcdeE|DES hash",
+                "bob:hunter2:a2688e031edb4be6a3797f3882655c05|htdigest",
+                "bob:{BCRYPT}$2y$hunter2|is not supported",
+                "bob:{pbkdf2}hunter2|is not supported",
+                "bob:{SHA512-CRYPT}hunter2|is not supported",
                 "bob:hunter2abcdeE|DES hash",
                 "ann:$apr1$hunter2$XPC44ysAeedToQBx/kZmG0|repeats a user"
             })
@@ -26,5 +39,19 @@ class PasswordListTest {
                 .hasMessageStartingWith("line 2 ")
                 .hasMessageContaining(cause)
                 .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void usesTheValidLinesOfAStoredList() {
+        assertThat(Passwords.of("users", Optional.of(new SecretValue("x:*\nann:one\ny:{MD5}abc")), "salt"))
+                .isEqualTo(Passwords.of("users", Optional.of(new SecretValue("ann:one")), "salt"));
+    }
+
+    @Test
+    void acceptsPasswordsWithSpecialCharacters() throws IOException {
+        assertThat(PasswordList.parse(new SecretValue("a:!pw*\nb:{x}pw\nc:{PLAIN}pw:comment\nd:{PLAIN}*"))
+                        .credentials())
+                .extracting(SecretValue::reveal)
+                .contains("a:!pw*", "b:{x}pw", "c:pw", "d:*");
     }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.monitor.History;
 import org.skep.api.monitor.Series;
 import org.skep.api.monitor.SeriesKey;
+import org.skep.api.swarm.ReleaseInfo;
 import org.skep.api.swarm.SecretReferences.Use;
 import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.Setting;
@@ -418,5 +419,28 @@ class RoutesTest {
         new CommandLine(command, factory).parseArgs(arguments);
         command.run(null);
         swarm.settle();
+    }
+
+    @Test
+    void findsAPasswordListThatChangedBeforeItsReleaseSucceeded() {
+        swarm.start(new PasswordController());
+        swarm.setSecret("users", "ann:old");
+        swarm.deploy(routed("web", "a.test:80,auth=secret:users"));
+        assertThat(changedDuring(ReleaseInfo.Result.IN_PROGRESS, true)).isFalse();
+
+        swarm.setSecret("users", "guest:guest");
+        assertThat(changedDuring(ReleaseInfo.Result.IN_PROGRESS, true)).isTrue();
+        assertThat(changedDuring(ReleaseInfo.Result.FAILED, false)).isTrue();
+        assertThat(changedDuring(ReleaseInfo.Result.IN_PROGRESS, false)).isFalse();
+        assertThat(changedDuring(ReleaseInfo.Result.SUCCEEDED, true)).isFalse();
+
+        swarm.advance(Duration.ofMinutes(1));
+        assertThat(changedDuring(ReleaseInfo.Result.IN_PROGRESS, true)).isFalse();
+    }
+
+    private boolean changedDuring(ReleaseInfo.Result result, boolean canaries) {
+        ReleaseInfo release = new ReleaseInfo(
+                "shop", 2, swarm.swarm().now().minusSeconds(10), Optional.empty(), "", "", false, result, "");
+        return PasswordChange.precedesSuccess(swarm.view(), "users", List.of(release), canaries);
     }
 }

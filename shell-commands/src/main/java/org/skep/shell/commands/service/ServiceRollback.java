@@ -14,6 +14,7 @@ import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.control.plugin.ServiceOptions;
 import org.skep.control.status.Goal;
 import org.skep.protocol.Service;
 import org.skep.shell.commands.ConflictRetry;
@@ -48,15 +49,17 @@ public final class ServiceRollback implements ShellCommand {
     private WaitOptions waitOptions = new WaitOptions();
 
     private final Control control;
+    private final ServiceOptions serviceOptions;
     private final InstantSource clock;
 
     @Activate
-    public ServiceRollback(@Reference Control control) {
-        this(control, InstantSource.system());
+    public ServiceRollback(@Reference Control control, @Reference ServiceOptions serviceOptions) {
+        this(control, serviceOptions, InstantSource.system());
     }
 
-    ServiceRollback(Control control, InstantSource clock) {
+    ServiceRollback(Control control, ServiceOptions serviceOptions, InstantSource clock) {
         this.control = control;
+        this.serviceOptions = serviceOptions;
         this.clock = clock;
     }
 
@@ -64,7 +67,11 @@ public final class ServiceRollback implements ShellCommand {
     public Outcome run(Session session) throws InterruptedException {
         OptionalLong target = revision == null ? OptionalLong.empty() : OptionalLong.of(revision);
         Service service = ConflictRetry.run(() -> new RollbackOperation(control, session).run(reference, target));
-        return waitOptions.printAndWait(session, reference, quiet -> new ServiceConvergence(control, clock, session)
-                .await(service, Goal.ROLLED_BACK, quiet));
+        Outcome outcome =
+                waitOptions.printAndWait(session, reference, quiet -> new ServiceConvergence(control, clock, session)
+                        .await(service, Goal.ROLLED_BACK, quiet));
+        serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
+        session.err().flush();
+        return outcome;
     }
 }
