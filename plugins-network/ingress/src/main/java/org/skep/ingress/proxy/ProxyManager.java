@@ -297,6 +297,8 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         Optional<String> logProblem = traffic.listen(selected.httpPort(), files().logToken());
         lacksLog = logProblem.isPresent();
         if (!applied.equals(Optional.of(plan))) {
+            // New options replace the process, which cannot be polled afterwards.
+            applied.filter(old -> !old.options().equals(plan.options())).ifPresent(this::countUnanswered);
             haproxy().apply(plan);
             applied = Optional.of(plan);
         }

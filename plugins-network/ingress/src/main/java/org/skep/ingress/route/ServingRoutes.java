@@ -40,6 +40,7 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
                                         ? route
                                         : onPathOf(route, covering(route, old).orElseThrow()),
                                 primary))
+                        .map(route -> protectedBy(route, next))
                         // A host name has one certificate.
                         .map(route ->
                                 served.stream().anyMatch(other -> other.host().equals(route.host()))
