@@ -1,6 +1,7 @@
 package org.skep.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Eventually.eventually;
 import static org.skep.api.testing.Requirement.GIT;
 import static org.skep.api.testing.Requirement.RESTIC;
 import static org.skep.api.testing.Requirement.ROOT;
@@ -395,7 +396,12 @@ class StackScopeIT {
                 + "networks: {default: {driver: bridge}}";
         sshAs("local", file.formatted("shared.test/mine:80,tls=off"), DEPLOY + "mine-shared -")
                 .expectSuccess();
-        sshAs("local", file.formatted("shared.test:80"), DEPLOY + "neighbor -").expectSuccess();
+        sshAs("local", file.formatted("shared.test/other:80"), DEPLOY + "neighbor -")
+                .expectSuccess();
+        // Only a published route can be in maintenance.
+        eventually(
+                "the route is published",
+                () -> node.skep("route maintenance shared.test/other").status() == 0);
 
         sshAs("ci", "", "stack rm mine-shared").expectSuccess();
 

@@ -53,10 +53,12 @@ abstract class RouteTrafficCases extends SharedSwarmCases {
         swarm.skep("service update --detach --env-add PORT=81 web");
         eventually("route top names the failure", () -> {
             hosts.all().forEach(host -> status(host, "/"));
-            return !table(follower, "route top", "FailingSince", "Route")
-                    .get(0)
-                    .get(0)
-                    .isEmpty();
+            // The errors during the start of the site may already count as a failure.
+            return follower.skep("route logs --status 5xx -n 1").out().contains("no task accepted")
+                    && !table(follower, "route top", "FailingSince", "Route")
+                            .get(0)
+                            .get(0)
+                            .isEmpty();
         });
         assertThat(table(follower, "route top", "Route", "LastDeploy").get(0).toString())
                 .matches("\\[shop.test, .* ago: web revision 2]");
@@ -66,7 +68,9 @@ abstract class RouteTrafficCases extends SharedSwarmCases {
                 .matches("\\[[0-9.]+/s, [1-9][0-9.]*%, [0-9.]+m?s]");
         assertThat(follower.skep("route logs --status 5xx -n 1").expectSuccess())
                 .contains("503", "(no task accepted the connection)");
-        eventually("the explanation names the failure", () -> follower.skep("service explain web").out().contains("requests are failing since"));
+        eventually(
+                "the explanation names the failure",
+                () -> follower.skep("service explain web").out().contains("requests are failing since"));
 
         survivesTheLossOfTheLeader(leader, follower);
     }
