@@ -145,7 +145,7 @@ abstract class ReleaseCases extends SharedSwarmCases {
                 .findFirst()
                 .orElseThrow();
         eventually("the explanation names the port", () -> swarm.skep("service explain late")
-                .contains("waiting for the canaries to listen on port 80"));
+                .contains("waiting for the canaries to respond on port 80"));
         eventually(
                 "the new path has a password, and the old route's prefix",
                 () -> get("late.test", "/app/admin/page", "ann:wrong").contains("password is required")
@@ -155,7 +155,7 @@ abstract class ReleaseCases extends SharedSwarmCases {
         swarm.skep("task exec " + canary.substring(0, canary.indexOf('@'))
                 + " sh -c '(sleep 5; touch /listen) >/dev/null 2>&1 &'");
         Result promoted = client.skep("service promote late").expect(0);
-        assertThat(promoted.err()).contains("waiting for the canaries to listen on port 80");
+        assertThat(promoted.err()).contains("waiting for the canaries to respond on port 80");
         assertThat(swarm.awaitRunning("late", 1)).containsExactly(canary);
         swarm.skep("service rm late");
     }

@@ -81,7 +81,7 @@ public final class CheckedUpdates {
         return check.equals(OPEN_PORTS)
                 ? TaskPorts.of(spec.getAnnotations()).stream()
                         .map(port -> "port " + port)
-                        .collect(Collectors.joining(" and ", "the canaries to listen on ", ""))
+                        .collect(Collectors.joining(" and ", "the canaries to respond on ", ""))
                 : check;
     }
 

@@ -147,7 +147,7 @@ class ReleaseControllersTest {
         swarm.changeLeader();
         pass(40);
         assertThat(swarm.runningImages("web")).hasSize(3).containsOnlyOnce("example:3");
-        assertThat(service().reason()).endsWith("waiting for the canaries to listen on port 80");
+        assertThat(service().reason()).endsWith("waiting for the canaries to respond on port 80");
 
         listening = true;
         pass(30);

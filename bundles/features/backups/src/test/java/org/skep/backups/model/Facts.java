@@ -34,7 +34,7 @@ record Facts(Map<Key, String> values) {
     Facts withImage(String image) {
         return with(Key.IMAGE, image)
                 .with(Key.TOKEN, image.contains("token") ? "yes" : "")
-                .with(Key.STEP, image.contains("step") ? "yes" : "");
+                .with(Key.STEP, image.contains("step") ? String.valueOf(!image.startsWith("bad")) : "");
     }
 
     boolean agrees(Collection<Key> keys, Facts other) {

@@ -105,7 +105,11 @@ record Invariants(Shop shop, ReleaseModel model) {
         return Facts.NONE
                 .with(Key.IMAGE, image(task))
                 .with(Key.TOKEN, secrets.size() > 1 ? "yes" : "")
-                .with(Key.STEP, task.getSpec().getPreStartCount() > 0 ? "yes" : "")
+                .with(
+                        Key.STEP,
+                        task.getSpec().getPreStartList().stream()
+                                .map(step -> step.getCommand(0))
+                                .collect(Collectors.joining()))
                 .with(Key.TASK_CONFIG, config(task))
                 .with(
                         Key.TASK_SECRET,

@@ -9,7 +9,7 @@ enum Key {
     IMAGE,
     /** Whether the tasks of {@code web} have the external secret. */
     TOKEN,
-    /** Whether {@code web} has a pre-start step. */
+    /** The command of the pre-start step of {@code web}. */
     STEP,
     /** The content of the config in the tasks of {@code web}. */
     TASK_CONFIG,

@@ -1,5 +1,6 @@
 package org.skep.backups.model;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -89,11 +90,12 @@ final class ReleaseModel {
                 original);
     }
 
-    /** An image that the release has changed returns, even if a manual update has changed the image again. */
+    /** An image or a step that the release has changed returns, even if a manual update has changed it again. */
     Optional<Facts> rollbackTarget() {
-        Set<Key> image = Set.of(Key.IMAGE);
-        return Optional.of(undone().with(image, original.agrees(image, released) ? undone() : original))
-                .filter(target -> original.has(Key.IMAGE));
+        List<Key> changed = Stream.of(Key.IMAGE, Key.STEP)
+                .filter(key -> !original.agrees(Set.of(key), released))
+                .toList();
+        return Optional.of(undone().with(changed, original)).filter(target -> original.has(Key.IMAGE));
     }
 
     /** If the release did not change {@code web}, a manual update of that service continues. */

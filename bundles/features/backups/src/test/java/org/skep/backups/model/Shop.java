@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -58,6 +59,7 @@ import org.skep.releases.CanaryOptions;
 import org.skep.store.Revisions;
 import org.skep.store.backup.Backup;
 import org.skep.store.backup.Inventory;
+import org.skep.testkit.FakeNodeQueries;
 
 /** A simulated swarm with the plug-ins for routes, canaries and Git, which users reach through the Control API. */
 final class Shop implements AutoCloseable {
@@ -100,7 +102,7 @@ final class Shop implements AutoCloseable {
     void startPlugins() {
         swarm.start("ingress", new RouteController());
         swarm.start("ingress", new PasswordController());
-        swarm.start("ingress", new ClosedPortCheck(tasks -> Map.of()));
+        swarm.start("ingress", new ClosedPortCheck(new FakeNodeQueries(node -> Optional.empty()), tasks -> Map.of()));
         swarm.start("git", gitController);
     }
 
