@@ -169,8 +169,9 @@ final class ReleaseUndo {
                 replaced.get(key) instanceof ServiceSpec oldTasks && ServiceSpecUpdater.tasksDiffer(current, released)
                         ? SpecMerge.carry(oldTasks, released, current)
                         : current;
-        ServiceSpec merged =
-                keepsManualUpdates ? SpecMerge.carry(released, old, changed) : SpecMerge.revert(released, old, changed);
+        ServiceSpec merged = keepsManualUpdates
+                ? SpecMerge.carryBack(released, old, changed)
+                : SpecMerge.revert(released, old, changed);
         // The changes of a user without host access must not reach a task that has such access.
         if (fromFiles || HostAccessPolicy.hasMoreAccess(view, merged, current)) {
             merged = old.toBuilder().setAnnotations(merged.getAnnotations()).build();
