@@ -141,7 +141,7 @@ public final class ClosedPortCheck implements Controller {
                         swarm,
                         service,
                         hangingSince.computeIfAbsent(service.id(), id -> swarm.now()),
-                        "the canaries have completed none of their requests",
+                        "the canaries have not completed their requests",
                         "see \"service logs\", or increase --update-monitor if requests take that long");
             } else if (requests.complete()) {
                 hangingSince.remove(service.id());

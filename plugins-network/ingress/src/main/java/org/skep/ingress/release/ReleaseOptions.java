@@ -82,8 +82,9 @@ public final class ReleaseOptions implements ServiceExtension {
         Optional<String> held = view.service(serviceId)
                 .flatMap(ServiceInfo::checkedUpdate)
                 .filter(update -> update.promoted() && update.waitsFor(ClosedPortCheck.OPEN_PORTS))
-                .map(update ->
-                        "the promotion also waits while the canaries have had requests, but have completed none");
+                .map(
+                        update ->
+                                "the promotion also waits while the canaries leave their requests incomplete; to continue anyway, set --update-canary 0");
         return Stream.concat(
                         held.stream(),
                         OlderNodes.withProxy(view).stream()

@@ -33,6 +33,9 @@ record RevisionTraffic(RevisionTrafficQuery.Update tasks, List<Traffic> nodes, b
     /** A new revision may reject some more requests on purpose. */
     private static final double MIN_REJECTED_MARGIN = 50;
 
+    /** Requests below ten seconds, which are not slow, keep less than this percentage of a minute's requests open. */
+    private static final double OPEN_MARGIN = 20;
+
     /** Returns the traffic by service ID. Each service must have a checked update. */
     static Map<String, RevisionTraffic> collect(
             NodeQueries queries, SwarmView view, List<ServiceInfo> services, Instant now) throws InterruptedException {
@@ -125,28 +128,59 @@ record RevisionTraffic(RevisionTrafficQuery.Update tasks, List<Traffic> nodes, b
                 && failures.oldErrors() < requests.oldRequests();
     }
 
-    /** Whether the new tasks have had requests other than streams, and only the old tasks have completed any. */
+    /** Whether the new tasks have had requests other than streams, and have completed none, unlike the old tasks. */
     boolean completesNothing() {
+        List<Period> totals = incompleteTotals();
+        boolean oldUnused = oldOpen().unfinished() == 0 && totals.stream().allMatch(total -> total.oldRequests() == 0);
         return newCompletedNothing()
-                && incompleteTotals().stream().anyMatch(total -> total.oldErrors() < total.oldRequests());
+                && (oldUnused
+                        ? hasUnanswered()
+                        : totals.stream().anyMatch(total -> total.oldErrors() < total.oldRequests()));
+    }
+
+    private boolean hasUnanswered() {
+        long abandoned = Math.max(
+                total(RequestResult.ABANDONED).newErrors(),
+                series(RequestResult.ABANDONED, /* longTerm= */ true).stream()
+                        .mapToLong(Period::newErrors)
+                        .sum());
+        return newOpen().unfinished() > 0 || abandoned > newOpen().endedStreams();
     }
 
     private boolean newCompletedNothing() {
         List<Period> totals = incompleteTotals();
-        return newOpen().unfinished() + newIncomplete() > 0
+        return (hasUnanswered() || newIncomplete() >= ErrorComparison.MIN_ERRORS)
                 && totals.stream().allMatch(total -> total.newErrors() == total.newRequests());
     }
 
     /**
-     * Whether the new tasks complete nothing, and neither chance nor the service's long requests explain that.
+     * Whether the new tasks leave requests incomplete, and neither chance nor the service's long requests explain that.
      *
      * @param hungBefore whether the last result was true; the old tasks' counts may have expired since
      */
     boolean hangs(boolean hungBefore) {
         long oldLong =
                 oldOpen().unfinished() + details().mapToLong(Details::oldSlow).sum();
+        // A few responses that have begun may be downloads.
+        long stuck = newOpen().unfinished() >= ErrorComparison.MIN_ERRORS
+                ? newOpen().unfinished()
+                : newOpen().waiting();
         return (hungBefore ? newCompletedNothing() : completesNothing())
-                && (newOpen().unfinished() > oldLong || newIncomplete() >= ErrorComparison.MIN_ERRORS);
+                        && (stuck > oldLong || newIncomplete() >= ErrorComparison.MIN_ERRORS)
+                || accumulatesRequests(oldLong);
+    }
+
+    /** Finds new tasks that complete some requests, such as health checks, while other requests stay open. */
+    private boolean accumulatesRequests(long oldLong) {
+        Period ended = total(RequestResult.ERROR);
+        long open = newOpen().unfinished();
+        long oldRequests = ended.oldRequests() + oldOpen().unfinished();
+        return new ErrorComparison(
+                        ended.newRequests() + open,
+                        open,
+                        oldRequests,
+                        Math.min(1, (double) oldLong / Math.max(1, oldRequests)))
+                .exceeds(OPEN_MARGIN);
     }
 
     private long newIncomplete() {

@@ -27,6 +27,26 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
 
     /** Returns the other revision's additional routes. Before the promotion, these routes only protect paths. */
     Stream<Route> secondary() {
+        return Stream.concat(
+                ofOtherRevision(),
+                old.stream().filter(route -> covering(route, next).isEmpty()).flatMap(this::protectedPathsBelow));
+    }
+
+    /** A route that the release removes also leads to the new tasks, and therefore gets their new protected paths. */
+    private Stream<Route> protectedPathsBelow(Route removed) {
+        return next.stream()
+                .filter(route -> restrictsAccess(route)
+                        && find(route, old)
+                                .filter(ServingRoutes::restrictsAccess)
+                                .isEmpty())
+                .filter(route -> route.port() == removed.port()
+                        && !route.host().equals(removed.host())
+                        && route.path().startsWith(removed.path() + "/"))
+                .map(route -> protectedBy(onPathOf(route, removed), List.of(route)))
+                .filter(route -> covering(route, old).equals(Optional.of(removed)));
+    }
+
+    private Stream<Route> ofOtherRevision() {
         List<Route> primary = promoted ? next : old;
         List<Route> served = primary().toList();
         return (promoted ? old : next)
@@ -67,11 +87,13 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
                 .max(Comparator.comparing(other -> other.path().length()));
     }
 
-    /** Whether an old route sends the same requests to the same paths of the tasks. */
+    /** Whether an old route sends the same requests to the same paths of the tasks, and no protected port is added. */
     private boolean reachesSamePaths(Route route) {
         return covering(route, old)
                 .filter(serving ->
                         serving.redirect().isEmpty() && serving.strippedSegments() == route.strippedSegments())
+                .filter(serving -> serving.port() == route.port()
+                        || old.stream().noneMatch(other -> other.port() == route.port() && restrictsAccess(other)))
                 .isPresent();
     }
 
@@ -120,7 +142,7 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
     /** The old tasks keep receiving the requests of a path that only the new revision protects. */
     private static Route onPathOf(Route added, Route serving) {
         return new Route(
-                added.host(),
+                serving.host(),
                 added.path(),
                 serving.port(),
                 serving.h2c(),

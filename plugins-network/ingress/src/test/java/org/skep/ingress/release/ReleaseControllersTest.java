@@ -256,7 +256,8 @@ class ReleaseControllersTest {
     @ParameterizedTest
     @CsvSource({
         "a hang with few connections, true, 4, 0, 0, 0, 0, PAUSED",
-        "a hang in the body, true, 0, 4, 0, 0, 0, PAUSED",
+        "a hang in the body, true, 0, 5, 0, 0, 0, PAUSED",
+        "one long download, false, 0, 1, 0, 0, 0, UPDATING",
         "a hang without max-error-rate, false, 1, 0, 0, 0, 0, PAUSED",
         "a hang whose clients leave, false, 0, 0, 9, 0, 0, PAUSED",
         "one client that has left, false, 0, 0, 1, 0, 0, UPDATING",
@@ -300,6 +301,35 @@ class ReleaseControllersTest {
     }
 
     @Test
+    void completedHealthChecksDoNotHideStalledResponses() throws InterruptedException {
+        periods = List.of(new Period(0, 150, 0, 10, 0));
+        details = Optional.of(new Details(List.of(), OpenRequests.NONE, new OpenRequests(0, 0, 60, 0), 0));
+        swarm.swarm().update(tx -> tx.promote(id));
+        pass(65);
+
+        assertThat(service().updateState()).isEqualTo(UpdateState.PAUSED);
+    }
+
+    @Test
+    void hangCountsWithoutRequestsToTheOldTasks() throws InterruptedException {
+        periods = List.of();
+        details = Optional.of(new Details(List.of(), OpenRequests.NONE, new OpenRequests(4, 4, 0, 0), 0));
+        swarm.swarm().update(tx -> tx.promote(id));
+        pass(65);
+
+        assertThat(service().updateState()).isEqualTo(UpdateState.PAUSED);
+    }
+
+    @Test
+    void singleErrorDoesNotHoldThePromotion() throws InterruptedException {
+        periods = List.of(new Period(0, 2, 1, 1, 1));
+        swarm.swarm().update(tx -> tx.promote(id));
+        pass(200);
+
+        assertThat(service().updateState()).isEqualTo(UpdateState.NONE);
+    }
+
+    @Test
     void remembersAHangAfterTheOldTasksCountsHaveExpired() throws InterruptedException {
         periods = List.of(new Period(0, 3, 0, 0, 0));
         details = Optional.of(new Details(List.of(), OpenRequests.NONE, new OpenRequests(1, 1, 0, 0), 0));
@@ -308,6 +338,6 @@ class ReleaseControllersTest {
         periods = List.of();
         pass(55);
 
-        assertThat(service().updateMessage()).contains("have completed none of their requests for 60 s");
+        assertThat(service().updateMessage()).contains("have not completed their requests for 60 s");
     }
 }

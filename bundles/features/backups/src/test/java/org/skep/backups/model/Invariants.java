@@ -92,7 +92,10 @@ record Invariants(Shop shop, ReleaseModel model) {
             assertThat(secret)
                     .as("the password of a route during an update")
                     .isNotEmpty()
-                    .isIn(model.serving.get(key), model.declared().get(key));
+                    // A new path keeps the password of the site until the promotion.
+                    .isIn(
+                            model.serving.get(model.serving.has(key) ? key : Key.AUTH),
+                            model.declared().get(key));
         }
         view.resources(Passwords.TYPE).forEach(users -> assertThat(users.value().error())
                 .as("the error of a password list")

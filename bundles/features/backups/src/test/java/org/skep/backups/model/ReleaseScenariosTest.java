@@ -628,4 +628,21 @@ class ReleaseScenariosTest {
                 .extracting(route -> route.options().authSecret())
                 .containsExactly("shop_team");
     }
+
+    @Test
+    void runningServiceIsNotReplacedByAServiceWhoseStepLacksItsImage() throws InterruptedException {
+        deploy(FIRST);
+        shop.swarm.agents.missingImages.add("migrate:2");
+
+        assertRefused(
+                "IMAGE_MISSING",
+                "migrate:2",
+                () -> deploy(ADMIN, withWeb(FIRST, web -> {
+                    web.getAnnotationsBuilder().setName("shop_app");
+                    web.getTaskBuilder()
+                            .addPreStartBuilder()
+                            .setImage("migrate:2")
+                            .addCommand("true");
+                })));
+    }
 }

@@ -17,6 +17,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.PreStartSpecs;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
@@ -77,13 +78,24 @@ record ReplacementImages(ManagerStore store, View view) {
     }
 
     private void requireImage(StackChange change) {
-        findError(change.getAfter().getTask()).ifPresent(error -> {
-            throw SkepException.state(
-                    "IMAGE_MISSING",
-                    "cannot replace running tasks, because no node can get the image of service " + change.getName()
-                            + ": " + error,
-                    "nothing has changed; provide the image, or remove the running services first");
-        });
+        if (change.getAfter().hasReplicated()
+                && change.getAfter().getReplicated().getReplicas() == 0) {
+            return;
+        }
+        TaskSpec task = change.getAfter().getTask();
+        Stream<TaskSpec> steps = task.getPreStartList().stream()
+                .filter(step -> !step.getImage().isEmpty())
+                .map(step -> PreStartSpecs.of(task, step));
+        Stream.concat(Stream.of(task), steps)
+                .flatMap(spec -> findError(spec).stream())
+                .findFirst()
+                .ifPresent(error -> {
+                    throw SkepException.state(
+                            "IMAGE_MISSING",
+                            "cannot replace running tasks, because no node can get the image of service "
+                                    + change.getName() + ": " + error,
+                            "nothing has changed; provide the image, or remove the running services first");
+                });
     }
 
     /** An image that the registry lacks may exist on a single node. */

@@ -16,6 +16,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The stages of a Dockerfile up to the target. The builder validates the file; this class only finds its inputs. */
 final class Dockerfile {
@@ -98,6 +99,13 @@ final class Dockerfile {
      * Returns empty if a name cannot be evaluated, or if another frontend interprets the file.
      */
     static Optional<Set<String>> allImages(String text, Map<String, String> args) {
+        // Only newer builders accept a space before the word of a here-document, so both readings count.
+        return imagesOfAllStages(text, args).flatMap(images -> imagesOfAllStages(
+                        text.replaceAll("(<<-?)[ \t]+", "$1"), args)
+                .map(others -> Stream.concat(images.stream(), others.stream()).collect(Collectors.toSet())));
+    }
+
+    private static Optional<Set<String>> imagesOfAllStages(String text, Map<String, String> args) {
         Dockerfile file = new Dockerfile(text, "", args);
         Set<Integer> visited = new HashSet<>();
         for (int i = 0; i < file.stages.size(); i++) {

@@ -56,6 +56,7 @@ class DockerfileTest {
     @ValueSource(
             strings = {
                 "FROM hr\nFROM a",
+                "FROM a\nRUN cat << EOF\nFROM a AS hr\nEOF\nFROM hr",
                 "FROM a\nCOPY --from=hr / / \\",
                 "FROM a\nCOPY\\\n --from=hr / /",
                 "FROM a\nCOPY --exclude=\"x y\" --from=hr / /",
