@@ -112,6 +112,13 @@ final class ReleaseModel {
         }
     }
 
+    /** A rollback that changes no specification still skips the canaries of a rotation. */
+    void repeatRollback() {
+        if (pending.isPresent() && !original.agrees(Key.OF_WEB, released)) {
+            promote();
+        }
+    }
+
     void returnTo(Facts target) {
         if (!declared().agrees(Key.OF_WEB, target)) {
             previous = Optional.of(

@@ -645,4 +645,14 @@ class ReleaseScenariosTest {
                             .addCommand("true");
                 })));
     }
+
+    @Test
+    void rollbackOfARenameStopsNoTaskForAnImageThatIsGone() throws InterruptedException {
+        deploy(FIRST);
+        deploy(ADMIN, withWeb(FIRST.with(Key.IMAGE, "good2"), web -> web.getAnnotationsBuilder()
+                .setName("shop_app")));
+        shop.swarm.agents.missingImages.add("app:good1");
+
+        assertRefused("IMAGE_MISSING", "app:good1", this::rollBack);
+    }
 }

@@ -163,13 +163,16 @@ final class Sequence implements AutoCloseable {
         Optional<Facts> target = model.rollbackTarget();
         List<Revision> history = shop.history();
         if (command(
-                        "stack rollback",
-                        "",
-                        target.isEmpty() || isForbidden(user, target.get()),
-                        () -> shop.rollBackStack(user, ShopFiles.STACK))
-                && (!target.orElseThrow().equals(model.withRotation())
-                        || !shop.history().equals(history))) {
-            model.rollBack(target.orElseThrow());
+                "stack rollback",
+                "",
+                target.isEmpty() || isForbidden(user, target.get()),
+                () -> shop.rollBackStack(user, ShopFiles.STACK))) {
+            if (!target.orElseThrow().equals(model.withRotation())
+                    || !shop.history().equals(history)) {
+                model.rollBack(target.orElseThrow());
+            } else {
+                model.repeatRollback();
+            }
         }
         // A rollback that only reorders the routes is the last change too.
         if (declared.agrees(Key.OF_WEB, model.declared())

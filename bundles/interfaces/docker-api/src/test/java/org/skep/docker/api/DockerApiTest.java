@@ -75,7 +75,11 @@ class DockerApiTest {
     }
 
     private Control control() {
-        List<Task> tasks = List.of(task("web1", 9, TaskState.RUNNING), task("web1", 8, TaskState.SHUTDOWN));
+        Task keptByRollback = task("web1", 7, TaskState.SHUTDOWN).toBuilder()
+                .setSpec(service("web").getSpec().getTask())
+                .build();
+        List<Task> tasks =
+                List.of(task("web1", 9, TaskState.RUNNING), task("web1", 8, TaskState.SHUTDOWN), keptByRollback);
         FakeLeader leader =
                 new FakeLeader().services(() -> services).nodes(List::of).tasks(() -> tasks);
         leader.on(
@@ -218,7 +222,9 @@ class DockerApiTest {
     @Test
     void upToDateFilterUsesCurrentSpec() throws IOException {
         String wanted = "{\"service\":{\"web1\":true},\"_up-to-date\":{\"true\":true}}";
-        assertThat(get("/tasks?" + filters(wanted)).text()).contains("\"t9\"").doesNotContain("\"t8\"");
+        assertThat(get("/tasks?" + filters(wanted)).text())
+                .contains("\"t9\"", "\"t7\"")
+                .doesNotContain("\"t8\"");
         assertThat(get("/tasks?" + filters("{\"desired-state\":[\"Running\"]}")).status)
                 .isEqualTo(200);
         assertThat(get("/services?status=true").text())

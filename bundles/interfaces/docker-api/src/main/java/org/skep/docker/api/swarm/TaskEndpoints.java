@@ -3,8 +3,11 @@ package org.skep.docker.api.swarm;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.skep.control.Control;
 import org.skep.docker.api.http.ApiCall;
@@ -15,11 +18,13 @@ import org.skep.docker.api.http.ReadHandlers;
 import org.skep.docker.json.TaskTree;
 import org.skep.docker.json.Tree;
 import org.skep.protocol.ContainerStatus;
+import org.skep.protocol.Node;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.placement.Outdated;
 
 /** Handles {@code /tasks}. */
 public record TaskEndpoints(Control control, ReadHandlers reads, JsonCache<Task> jsonCache) {
@@ -58,7 +63,7 @@ public record TaskEndpoints(Control control, ReadHandlers reads, JsonCache<Task>
                 reference -> control.services().get(reference).getId());
         Set<String> nodeIds = resolveIds(
                 filters.get("node"), reference -> control.nodes().get(reference).getId());
-        Set<String> currentSpecs = filters.get("_up-to-date").isEmpty() ? Set.of() : currentSpecKeys();
+        Predicate<Task> upToDate = filters.get("_up-to-date").isEmpty() ? task -> false : upToDate();
         List<Task> tasks = tasks(serviceIds, nodeIds).stream()
                 // Docker clients would count the task of a pre-start step as a replica.
                 .filter(task -> !PreStartSteps.isStep(task))
@@ -71,7 +76,7 @@ public record TaskEndpoints(Control control, ReadHandlers reads, JsonCache<Task>
                                         "label", task.getServiceAnnotations().getLabelsMap())
                                 && filters.matchesKeyword("desired-state", STATES, Tree.word(task.getDesiredState()))
                                 && filters.matchesKeyword("runtime", List.of("container", "plugin"), "container")
-                                && filters.matchesFlag("_up-to-date", currentSpecs.contains(specKey(task))))
+                                && filters.matchesFlag("_up-to-date", upToDate.test(task)))
                 .toList();
         return reads.budget()
                 .reserve(
@@ -116,19 +121,12 @@ public record TaskEndpoints(Control control, ReadHandlers reads, JsonCache<Task>
         return references.stream().map(find).collect(Collectors.toSet());
     }
 
-    /**
-     * Returns a key of the form {@code SERVICE_ID@SPEC_VERSION} for each service. A task with one of these keys is up
-     * to date.
-     */
-    private Set<String> currentSpecKeys() {
-        return control.services().list().stream().map(TaskEndpoints::specKey).collect(Collectors.toSet());
-    }
-
-    private static String specKey(Service service) {
-        return service.getId() + "@" + service.getSpecVersion().getIndex();
-    }
-
-    private static String specKey(Task task) {
-        return task.getServiceId() + "@" + task.getSpecVersion().getIndex();
+    /** A rollback keeps the old tasks, whose specification has an earlier version. Clients wait for those tasks too. */
+    private Predicate<Task> upToDate() {
+        Map<String, Service> services =
+                control.services().list().stream().collect(Collectors.toMap(Service::getId, service -> service));
+        Map<String, Node> nodes = control.nodes().list().stream().collect(Collectors.toMap(Node::getId, node -> node));
+        return task -> services.containsKey(task.getServiceId())
+                && !Outdated.test(task, services.get(task.getServiceId()), id -> Optional.ofNullable(nodes.get(id)));
     }
 }

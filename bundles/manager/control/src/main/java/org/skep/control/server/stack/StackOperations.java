@@ -228,6 +228,15 @@ public final class StackOperations implements ControlMethods {
 
     /** @param number 0 for the previous revision */
     public List<StackChange> rollback(String stack, long number, Requester by, boolean dryRun) {
+        if (!dryRun) {
+            RollbackPlan plan = RollbackPlan.of(store.unfilteredView(), stack, number);
+            new ReplacementImages(store, store.localView())
+                    .check(
+                            stack,
+                            plan.written(),
+                            isRemoved(stack, plan.removed()::contains),
+                            () -> rollback(stack, number, by, true));
+        }
         for (int attempt = 1; ; attempt++) {
             try {
                 return rollback(stack, number, by, dryRun, tx -> {});

@@ -94,6 +94,8 @@ class BackupSettingsWriterTest extends AuthorizationTestBase {
         deploy(Role.OPERATOR, keeping(8));
         requireBefore("billing");
 
+        assertThat(deploy(Role.OPERATOR, keeping(8).addBefore("secrets"))).isNotEmpty();
+        deploy(Role.ADMIN, keeping(8).clearBefore());
         deploy(Role.OPERATOR, keeping(8).addBefore("secrets"));
         requireBefore("shop");
         assertThatThrownBy(() -> requireBefore("billing")).hasMessageContaining("outside the stacks shop");
