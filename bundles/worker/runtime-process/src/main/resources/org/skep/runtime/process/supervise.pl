@@ -107,6 +107,7 @@ sub pump {
     my %rest   = map { $_ => '' } keys %handle;
     my $status;
     my $deadline;
+    my $ready = 1;
     # A self-pipe wakes select if the child exits between waitpid and select.
     pipe(my $wakeup_read, my $wakeup_write);
     local $SIG{CHLD} = sub { syswrite($wakeup_write, '.') };
@@ -121,7 +122,9 @@ sub pump {
         last if defined $status && (!%handle || time() > $deadline);
         my $bits = '';
         vec($bits, $_, 1) = 1 for keys %handle, defined $status ? () : fileno($wakeup_read);
-        my $ready = select(my $readable = $bits, undef, undef, defined $status ? 0.2 : 60);
+        # Perl defers the handler of a signal that arrives as select begins, until select returns. A task often exits
+        # just after its last output, so only an idle task gets the long timeout.
+        $ready = select(my $readable = $bits, undef, undef, defined $status || $ready ? 0.2 : 60);
         next if $ready <= 0;
         sysread($wakeup_read, my $ignored, 16) if vec($readable, fileno($wakeup_read), 1);
         for my $fd (grep { vec($readable, $_, 1) } keys %handle) {
