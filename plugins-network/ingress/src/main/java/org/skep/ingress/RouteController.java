@@ -37,7 +37,7 @@ public final class RouteController implements Controller {
 
     @Override
     public Set<Topic> topics() {
-        return Set.of(Topic.SERVICES, Topic.NODES, Topic.RESOURCES);
+        return Set.of(Topic.SERVICES, Topic.STACKS, Topic.NODES, Topic.RESOURCES);
     }
 
     @Override

@@ -88,7 +88,8 @@ record DeployWaiter(Swarm swarm, Session session, boolean quiet) {
         for (ServiceInfo service : stack.services()) {
             String text =
                     service.updateState() == ServiceInfo.UpdateState.NONE ? service.reason() : service.updateMessage();
-            if (!text.isEmpty()) {
+            // A completed rollback may belong to an earlier commit. The result of this commit has its own cause.
+            if (!text.isEmpty() && service.updateState() != ServiceInfo.UpdateState.ROLLED_BACK) {
                 show(shown, service.name() + ": " + text);
             }
         }

@@ -145,6 +145,14 @@ public final class SpecsInUse {
                 ofUnsuccessfulReleases(view));
     }
 
+    /** Returns the old specifications of waiting and paused updates, and of unsuccessful releases. */
+    public static Stream<ServiceSpec> awaitingRollback(View view) {
+        return Stream.concat(
+                view.services().all().stream().filter(SpecsInUse::keepsOldTasks).map(service -> stable(service)
+                        .getSpec()),
+                ofUnsuccessfulReleases(view));
+    }
+
     private static boolean mayReturn(View view, Service service) {
         return isUnfinished(service)
                 && (service.getSpec().getUpdate().getFailureAction() == UpdateConfig.FailureAction.ROLLBACK

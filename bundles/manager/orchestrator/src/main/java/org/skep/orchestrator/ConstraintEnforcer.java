@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.skep.orchestrator.plan.NodeCapacity;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.update.UpdateStates;
 import org.skep.protocol.Node;

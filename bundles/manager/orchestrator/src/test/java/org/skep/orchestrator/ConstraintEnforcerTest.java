@@ -106,6 +106,7 @@ class ConstraintEnforcerTest {
         swarm.create(replicated("web", 3)
                 .setUpdate(UpdateConfig.newBuilder().setParallelism(1).setDelay(OrchestratorFixture.seconds(60))));
         List<Task> before = swarm.running("web");
+        labelled("n2", "west");
         swarm.stopLeader();
         constrain("node.labels.zone==west");
         swarm.start();
@@ -123,6 +124,7 @@ class ConstraintEnforcerTest {
         spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.labels.zone==east");
         swarm.create(spec);
         List<Task> before = swarm.running("web");
+        labelled("n2", "west");
         swarm.setOutcome("v1", outcome);
         constrain("node.labels.zone==west");
         swarm.failOver();
@@ -291,10 +293,14 @@ class ConstraintEnforcerTest {
     }
 
     private void labelled(String id) {
+        labelled(id, "east");
+    }
+
+    private void labelled(String id, String zone) {
         swarm.node(
                 id,
                 n -> n.setSpec(n.getSpec().toBuilder()
-                        .setAnnotations(Annotations.newBuilder().putLabels("zone", "east"))));
+                        .setAnnotations(Annotations.newBuilder().putLabels("zone", zone))));
     }
 
     private void createConstrained() {

@@ -41,6 +41,10 @@ public record Route(
         this(host, path, port, h2c, stripPrefix, redirect, tls, options, 0);
     }
 
+    Route withHost(String other) {
+        return new Route(other, path, port, h2c, stripPrefix, redirect, tls, options, parentSegments);
+    }
+
     /** Returns the host and the path, which identify the route. */
     public String address() {
         return host + path;

@@ -72,7 +72,11 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
             }
         }
         return new RouteTable(
-                sites.build().stream().map(new SharedTls(view)::apply).toList(), List.copyOf(ignored));
+                sites.build().stream()
+                        .map(new SharedTls(view)::apply)
+                        .map(new ReplacedRoutes(view)::apply)
+                        .toList(),
+                List.copyOf(ignored));
     }
 
     /** Whether the service's routes change when its last old task stops. */

@@ -12,6 +12,23 @@ import java.util.stream.Stream;
  * @param promoted whether the new revision's settings apply
  */
 record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
+    ServingRoutes {
+        old = promoted ? old : withHostsOfWildcards(old, next);
+    }
+
+    /** An old wildcard also leads to the canaries, so its routes are repeated for each host name that the canaries protect. */
+    private static List<Route> withHostsOfWildcards(List<Route> old, List<Route> next) {
+        Stream<Route> repeated = next.stream()
+                .filter(ServingRoutes::restrictsAccess)
+                .map(Route::host)
+                .distinct()
+                .filter(host -> old.stream().noneMatch(route -> route.host().equals(host)))
+                .flatMap(host -> old.stream()
+                        .filter(route -> route.host().equals(Route.wildcardOf(host)))
+                        .map(route -> route.withHost(host)));
+        return Stream.concat(old.stream(), repeated).toList();
+    }
+
     /** Returns the routes of the revision whose settings apply. */
     Stream<Route> primary() {
         if (!promoted) {
@@ -80,7 +97,7 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
     }
 
     /** Returns the route that would receive the requests for the address. */
-    private static Optional<Route> covering(Route route, List<Route> routes) {
+    static Optional<Route> covering(Route route, List<Route> routes) {
         return routes.stream()
                 .filter(other ->
                         other.host().equals(route.host()) && (route.path() + "/").startsWith(other.path() + "/"))
@@ -114,7 +131,7 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
                         own.logOff()));
     }
 
-    private static Route protectedBy(Route route, List<Route> revision) {
+    static Route protectedBy(Route route, List<Route> revision) {
         RouteOptions other = covering(route, revision)
                 .or(() -> revision.stream().findFirst().filter(any -> revision.stream()
                         .allMatch(ServingRoutes::restrictsAccess)))
@@ -134,13 +151,13 @@ record ServingRoutes(List<Route> old, List<Route> next, boolean promoted) {
                         own.logOff()));
     }
 
-    private static boolean restrictsAccess(Route route) {
+    static boolean restrictsAccess(Route route) {
         return !route.options().authSecret().isEmpty()
                 || !route.options().allow().isEmpty();
     }
 
     /** The old tasks keep receiving the requests of a path that only the new revision protects. */
-    private static Route onPathOf(Route added, Route serving) {
+    static Route onPathOf(Route added, Route serving) {
         return new Route(
                 serving.host(),
                 added.path(),

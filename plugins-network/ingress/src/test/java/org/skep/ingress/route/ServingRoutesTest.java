@@ -33,6 +33,8 @@ class ServingRoutesTest {
         a:80+x b,redirect=a | a:80 b:80 | a:80+x b,redirect=a | a:80+x b,redirect=a
         a:80 b:81+x   | a:80 a/m:81   | a:80 b:81+x   | a:80 b:81+x
         a:80 w:80     | a:80 a/p:80+x | a:80 w:80 a/p:80+x w/p:80+x | a:80 a/p:80+x w:80 w/p:80+x
+        *.w.test:80   | *.w.test:80 a.w.test:80+x | *.w.test:80 a.w.test:80+x | *.w.test:80 a.w.test:80+x
+        *.w.test:80   | *.w.test:80 a.w.test/p:80+x | *.w.test:80 a.w.test:80 a.w.test/p:80+x | *.w.test:80 a.w.test/p:80+x
         """)
     void bothRevisionsKeepTheirProtection(String old, String next, String beforePromotion, String afterPromotion) {
         for (boolean promoted : List.of(false, true)) {

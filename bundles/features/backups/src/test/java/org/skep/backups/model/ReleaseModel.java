@@ -151,6 +151,12 @@ final class ReleaseModel {
         Facts next = declared().with(key, value);
         if (!next.equals(declared()) && !next.agrees(Key.OF_TASKS, serving.with(key, value))) {
             serving = serving.with(key, value);
+            // New content does not resume an update whose canary has failed.
+            if (paused && next.has(Key.CANARY) && Key.OF_TASKS.contains(key)) {
+                pending = Optional.of(next);
+                previous = Optional.of(serving);
+                return;
+            }
         }
         update(next);
     }

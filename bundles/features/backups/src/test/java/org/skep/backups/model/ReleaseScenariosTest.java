@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.command.ListOptions;
 import org.skep.api.stack.StackSource;
@@ -27,18 +28,25 @@ import org.skep.backups.repository.BackupContent;
 import org.skep.control.LeaderStub;
 import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.content.ContentMethods;
+import org.skep.control.server.network.FakeOverlayDriver;
+import org.skep.control.server.service.CheckedUpdateWriter;
 import org.skep.git.GitSecrets;
 import org.skep.git.GitStackSource;
 import org.skep.git.SyncController;
 import org.skep.ingress.route.Site;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Mount;
+import org.skep.protocol.Node;
+import org.skep.protocol.PortConfig;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
+import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.control.CreateServiceRequest;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.revision.StackRelease.Result;
@@ -46,6 +54,8 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.protocol.volume.BackupSettingUser;
 import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.releases.StackPromote;
+import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
@@ -627,6 +637,165 @@ class ReleaseScenariosTest {
         assertThat(Site.routes(Site.stored(shop.ingress.localView())))
                 .extracting(route -> route.options().authSecret())
                 .containsExactly("shop_team");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void pathOfARemovedServiceKeepsItsPasswordUntilTheReleaseSucceeds(boolean promoted) throws InterruptedException {
+        shop.as(ADMIN).call(leader -> leader.createSecret(ShopFiles.secret("shop_users", "ann:password")));
+        ServiceSpec.Builder admin = ShopFiles.service("shop_admin", "good1");
+        admin.getAnnotationsBuilder().putLabels("skep.route", "shop.test/admin:80,auth=secret:shop_users");
+        deploy(ADMIN, ShopFiles.stack(FIRST).addServices(admin));
+
+        deploy(CANARY);
+        assertThat(protectedRoutes()).containsExactly("shop.test/admin of shop_web");
+
+        if (promoted) {
+            CommandRunner.run(new StackPromote(shop.git), new FakeSession(), "-d", STACK);
+            shop.swarm.settle();
+            assertThat(protectedRoutes()).isEmpty();
+        } else {
+            shop.rollBackWeb(ADMIN);
+            shop.swarm.settle();
+            assertThat(protectedRoutes()).containsExactly("shop.test/admin of shop_web");
+            rollBack();
+            assertThat(protectedRoutes()).containsExactly("shop.test/admin of shop_admin");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"AUTH", "ADMIN_AUTH"})
+    void manualRemovalOfAPasswordDoesNotOpenTheOldTasks(Key route) throws InterruptedException {
+        shop.as(ADMIN).call(leader -> leader.createSecret(ShopFiles.secret("shop_users", "ann:password")));
+        deploy(FIRST.with(route, "shop_users"));
+        List<String> before = protectedRoutes();
+        deploy(CANARY.with(route, "shop_users"));
+
+        shop.updateWeb(ADMIN, web -> ShopFiles.setRoutes(web, CANARY));
+        shop.swarm.settle();
+        assertThat(protectedRoutes()).hasSize(1).isEqualTo(before);
+
+        rollBack();
+        assertThat(protectedRoutes()).isEqualTo(before);
+    }
+
+    private List<String> protectedRoutes() {
+        return Site.stored(shop.ingress.localView()).stream()
+                .flatMap(site -> site.bindings().stream())
+                .filter(binding -> binding.route().options().authSecret().equals("shop_users"))
+                .map(binding -> binding.route().address() + " of " + binding.serviceName())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void noTaskStopsForAReplacementThatFitsOnNoNode(boolean constraint) throws InterruptedException {
+        for (Node host : shop.swarm.view().nodes().all()) {
+            shop.swarm.changeNode(host.getId(), node -> node.getDescriptionBuilder()
+                    .getResourcesBuilder()
+                    .setNanoCpus(1)
+                    .setMemoryBytes(1L << 30));
+        }
+        deploy(FIRST);
+        List<Task> tasks = shop.tasks(WEB);
+
+        deploy(ADMIN, withWeb(FIRST, web -> {
+            web.getUpdateBuilder().setOrder(UpdateConfig.UpdateOrder.STOP_FIRST);
+            if (constraint) {
+                web.getTaskBuilder().getPlacementBuilder().addConstraints("node.labels.missing==1");
+            } else {
+                web.getTaskBuilder()
+                        .getResourcesBuilder()
+                        .getReservationsBuilder()
+                        .setMemoryBytes(1L << 50);
+            }
+        }));
+
+        assertThat(shop.tasks(WEB)).isEqualTo(tasks);
+        assertThat(release().getResult()).isEqualTo(Result.FAILED);
+        assertThat(release().getReason()).contains("no suitable node", constraint ? "constraints" : "resources");
+    }
+
+    @Test
+    void portOfTheOldRevisionStaysReservedUntilAReleaseSucceeds() throws InterruptedException {
+        shop.swarm.fixture.drivers().bindNetwork(new FakeOverlayDriver(), Map.of("skep.driver", "overlay"));
+        Consumer<ServiceSpec.Builder> publish = service ->
+                service.getEndpointBuilder().addPorts(ManagerFixture.port(8091, PortConfig.PublishMode.INGRESS));
+        ServiceSpec.Builder other = SampleServices.service("other", "app:good");
+        publish.accept(other);
+        Runnable create = () -> shop.as(ADMIN)
+                .call(leader -> leader.createService(
+                        CreateServiceRequest.newBuilder().setSpec(other).build()));
+        deploy(ADMIN, withWeb(FIRST, publish));
+
+        deploy(FIRST.with(Key.IMAGE, "crash2"));
+        assertRefused("PORT_CONFLICT", "service shop_web", create::run);
+
+        deploy(FIRST.with(Key.IMAGE, "good3"));
+        create.run();
+        assertThat(shop.swarm.view().services().named("other")).isPresent();
+    }
+
+    @Test
+    void scalingAfterAMissingImageAddsATaskOfTheOldRevision() throws InterruptedException {
+        deploy(FIRST);
+        shop.swarm.agents.missingImages.add("app:good2");
+        deploy(FIRST.with(Key.IMAGE, "good2"));
+
+        shop.updateWeb(ADMIN, web -> web.getReplicatedBuilder().setReplicas(3));
+        shop.swarm.settle();
+
+        assertThat(shop.swarm.view().tasks().ofService(shop.web().getId()))
+                .map(task -> task.getSpec().getContainer().getImage())
+                .containsExactly("app:good1", "app:good1", "app:good1");
+    }
+
+    @Test
+    void restoreNamesTheChangesOfAnUnfinishedReleaseThatStay() throws InterruptedException {
+        deploy(FIRST.with(Key.API, "api1"));
+        BackupContent finished = shop.swarm.backUp();
+        deploy(CANARY.with(Key.SECRET, "secret2"));
+        BackupContent unfinished = shop.swarm.backUp();
+        rollBack();
+
+        assertThat(shop.restoreStack(ADMIN, STACK, unfinished))
+                .extracting(StackChange::getWarning)
+                .anyMatch(warning ->
+                        warning.contains("release 2") && warning.contains(": secret shop_secret, service shop_api;"));
+        assertThat(shop.restoreStack(ADMIN, STACK, finished))
+                .extracting(StackChange::getWarning)
+                .containsOnly("");
+    }
+
+    @Test
+    void rotationAndScalingDoNotResumeARejectedUpdate() throws InterruptedException {
+        deploy(FIRST);
+        deploy(CANARY);
+        shop.swarm.store.write(tx -> CheckedUpdateWriter.fail(tx, shop.web(), "too many errors"));
+        shop.swarm.settle();
+
+        shop.updateContent(ADMIN, ContentMethods.SECRETS, "shop_secret", "secret2");
+        shop.updateWeb(ADMIN, web -> web.getReplicatedBuilder().setReplicas(3));
+        shop.swarm.settle();
+
+        assertThat(shop.web().getUpdateStatus().getMessage()).isEqualTo("update paused because too many errors");
+        assertThat(shop.swarm.runningImages(WEB)).containsExactly("app:good1", "app:good1", "app:good1");
+
+        shop.updateWeb(ADMIN, web -> web.getAnnotationsBuilder().removeLabels(CheckedUpdates.CANARY_LABEL));
+        shop.swarm.settle();
+
+        assertThat(shop.swarm.runningImages(WEB)).containsExactly("app:good2", "app:good2", "app:good2");
+        assertThat(shop.tasks(WEB))
+                .map(task -> task.getSpec().getContainer().getSecrets(0).getSecretId())
+                .map(id -> shop.swarm
+                        .view()
+                        .secrets()
+                        .get(id)
+                        .orElseThrow()
+                        .getSpec()
+                        .getData()
+                        .toStringUtf8())
+                .containsOnly("secret2");
     }
 
     @Test

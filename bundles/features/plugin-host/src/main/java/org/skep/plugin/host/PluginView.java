@@ -15,6 +15,7 @@ import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.SecretValue;
+import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Setting;
 import org.skep.api.swarm.SwarmView;
@@ -22,6 +23,7 @@ import org.skep.api.swarm.TaskInfo;
 import org.skep.control.server.authz.StackView;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
+import org.skep.control.server.service.SpecDefinition;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Names;
 import org.skep.protocol.Secret;
@@ -30,6 +32,7 @@ import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.store.Capacity;
 import org.skep.store.Quorum;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.store.volume.DrainRules;
 
@@ -102,6 +105,13 @@ class PluginView implements SwarmView {
     @Override
     public List<ReleaseInfo> releases() {
         return ReleaseInfos.of(view);
+    }
+
+    @Override
+    public List<ServiceDefinition> replacedDefinitions() {
+        return SpecsInUse.ofUnsuccessfulReleases(view)
+                .<ServiceDefinition>map(SpecDefinition::new)
+                .toList();
     }
 
     @Override

@@ -101,7 +101,7 @@ public final class VolumeBackupOperations implements ControlMethods {
             if (request.hasPolicy()) {
                 BackupPolicyValidator.checkStored(tx, volume, request.getPolicy());
             }
-            tx.update(new BackupSettingsWriter(tx).save(volume, request.getPolicy(), request.getNamedList()));
+            tx.update(new BackupSettingsWriter(tx).save(volume, request));
             return null;
         });
     }

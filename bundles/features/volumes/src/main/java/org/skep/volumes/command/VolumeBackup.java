@@ -101,9 +101,10 @@ public final class VolumeBackup implements ShellCommand {
         } else if (save || schedule != null) {
             stored.setSchedule(schedule == null ? stored.getSchedule() : schedule)
                     .setTimezone(timezone == null ? stored.getTimezone() : timezone);
-            control.leader()
-                    .call(leader -> leader.setVolumeBackupPolicy(
-                            request.setPolicy(options.applyTo(stored)).build()));
+            VolumeBackupPolicy ofFlags = options.applyTo(VolumeBackupPolicy.newBuilder());
+            request.setPolicy(options.applyTo(stored))
+                    .setPartialRetention(!ofFlags.getKeep().equals(stored.getKeep()));
+            control.leader().call(leader -> leader.setVolumeBackupPolicy(request.build()));
         } else {
             // The stored retention could remove the day's last good snapshot when a user saves damaged data.
             VolumeBackupPolicy requested = options.applyTo(stored.clearKeep());

@@ -51,6 +51,12 @@ public interface SwarmView {
                 .toList();
     }
 
+    /**
+     * Returns the earlier definitions of the services that unsuccessful releases have changed or removed. A rollback of
+     * the stack restores these definitions.
+     */
+    List<ServiceDefinition> replacedDefinitions();
+
     ManagerHealth managers();
 
     /** A change of the mode calls all controllers and watches. */

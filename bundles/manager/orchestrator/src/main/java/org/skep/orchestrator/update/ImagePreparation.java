@@ -18,14 +18,11 @@ import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
-import org.skep.protocol.NodeSpec.Availability;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.UpdateImage;
-import org.skep.protocol.placement.Outdated;
-import org.skep.protocol.placement.Platforms;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.RegistryAuthInjector;
 import org.skep.store.View;
@@ -65,16 +62,18 @@ final class ImagePreparation {
         View view = plan.view();
         if (service.getSpec().hasReplicated() && !hasLocalData(view)) {
             String name = ImageName.shortForm(container().getImage());
-            suitableNodes(view).stream()
-                    .filter(node -> !oldNodes.contains(node.getId()))
-                    .sorted(Comparator.comparing((Node node) ->
-                                    !node.getDescription().getLocalImagesList().contains(name))
-                            .thenComparingLong(node -> view.tasks().onNode(node.getId()).stream()
-                                    .filter(TaskStates::isActive)
-                                    .count())
-                            .thenComparing(Node::getId))
-                    .limit(oldTasks.size())
-                    .forEach(node -> otherNodes.add(node.getId()));
+            new SuitableNodes(view, service)
+                    .all().stream()
+                            .filter(node -> !oldNodes.contains(node.getId()))
+                            .sorted(Comparator.comparing((Node node) -> !node.getDescription()
+                                            .getLocalImagesList()
+                                            .contains(name))
+                                    .thenComparingLong(node -> view.tasks().onNode(node.getId()).stream()
+                                            .filter(TaskStates::isActive)
+                                            .count())
+                                    .thenComparing(Node::getId))
+                            .limit(oldTasks.size())
+                            .forEach(node -> otherNodes.add(node.getId()));
         }
     }
 
@@ -101,7 +100,7 @@ final class ImagePreparation {
     }
 
     private Optional<Progress> findResult(ServicePlan plan, Optional<Duration> expired) {
-        List<Node> suitable = suitableNodes(plan.view());
+        List<Node> suitable = new SuitableNodes(plan.view(), service).all();
         List<String> usable = new ArrayList<>();
         Map<Node, String> errors = new LinkedHashMap<>();
         boolean pending = false;
@@ -164,15 +163,6 @@ final class ImagePreparation {
 
     private ContainerSpec container() {
         return service.getSpec().getTask().getContainer();
-    }
-
-    private List<Node> suitableNodes(View view) {
-        return view.nodes().all().stream()
-                .filter(node -> !TaskStates.isDown(node) && node.getSpec().getAvailability() == Availability.ACTIVE)
-                .filter(node -> Outdated.meetsConstraints(node, service)
-                        && Platforms.allows(
-                                service.getSpec().getTask().getPlacement().getPlatformsList(), node))
-                .toList();
     }
 
     private boolean hasLocalData(View view) {

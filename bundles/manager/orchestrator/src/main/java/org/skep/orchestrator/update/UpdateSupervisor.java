@@ -20,6 +20,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateConfig.FailureAction;
 import org.skep.protocol.UpdateHolds;
+import org.skep.protocol.UpdateImage;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Revisions;
 import org.skep.store.StartOrder;
@@ -172,6 +173,16 @@ public final class UpdateSupervisor {
                     .toList();
             if (oldTasks.isEmpty()) {
                 return true;
+            }
+            // With start-first, the old task stays while the new task is pending. Constraints may end a global service.
+            Optional<String> obstacle =
+                    service.getSpec().hasReplicated() && !progress.settings().startFirst()
+                            ? new SuitableNodes(plan.view(), service).findObstacle()
+                            : Optional.empty();
+            if (obstacle.isPresent()) {
+                UpdateImage missing = UpdateImage.newBuilder().setMissing(true).build();
+                updateService(service, (tx, current) -> UpdateStates.withImage(current, missing, obstacle.get()));
+                return false;
             }
             images.put(service.getId(), new ImagePreparation(broker, plan, oldTasks));
         }

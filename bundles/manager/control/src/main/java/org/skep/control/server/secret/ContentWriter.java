@@ -17,6 +17,7 @@ import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentValidator;
 import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.service.RollbackTarget;
+import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.server.service.UpdateHoldWriter;
 import org.skep.control.server.validation.ServiceValidator;
@@ -106,8 +107,14 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
             Service service = independent.test(found) ? RollbackTarget.changeContent(tx, found, change) : found;
             ServiceSpec spec = change.apply(service.getSpec());
             if (!spec.equals(service.getSpec())) {
-                ServiceWriter.replace(tx, service, spec, by);
-                replaced.add(service);
+                if (independent.test(found)
+                        && ServiceSpecUpdater.isRejected(service)
+                        && RollbackTarget.changesMoreThan(tx, service, change)) {
+                    ServiceWriter.replaceWithoutResuming(tx, service, spec, by);
+                } else {
+                    ServiceWriter.replace(tx, service, spec, by);
+                    replaced.add(service);
+                }
                 if (!ServiceValidator.isJob(spec)) {
                     rollingServiceIds.add(service.getId());
                 }

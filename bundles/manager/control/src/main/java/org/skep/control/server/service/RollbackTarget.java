@@ -59,7 +59,11 @@ public final class RollbackTarget {
      * @param independent false for a deploy, whose changes belong to the release, apart from the number of replicas
      */
     static void amend(Service.Builder changed, ServiceSpec from, boolean independent) {
-        ServiceSpec to = changed.getSpec();
+        // A deploy from Docker's client looks like an independent change, and must not open the old tasks.
+        ServiceSpec to = changed.getSpec().toBuilder()
+                .setAnnotations(RouteLabelMerge.keepingProtection(
+                        from.getAnnotations(), changed.getSpec().getAnnotations()))
+                .build();
         change(changed, old -> {
             ServiceSpec target = independent ? SpecMerge.carryBack(from, old, to) : old;
             return to.hasReplicated()
@@ -70,9 +74,7 @@ public final class RollbackTarget {
 
     /** Gives the target a new version of a secret or config, unless the update changes only that secret or config. */
     public static Service changeContent(Transaction tx, Service service, UnaryOperator<ServiceSpec> newVersion) {
-        if (!isPending(tx, service)
-                || !ServiceSpecUpdater.tasksDiffer(
-                        newVersion.apply(SpecsInUse.stable(service).getSpec()), newVersion.apply(service.getSpec()))) {
+        if (!changesMoreThan(tx, service, newVersion)) {
             return service;
         }
         Service.Builder changed = service.toBuilder();
@@ -81,6 +83,13 @@ public final class RollbackTarget {
             tx.update(changed.build());
         }
         return tx.services().get(service.getId()).orElseThrow();
+    }
+
+    /** Whether an unfinished update changes the tasks in other ways than by the given content. */
+    public static boolean changesMoreThan(View view, Service service, UnaryOperator<ServiceSpec> newVersion) {
+        return isPending(view, service)
+                && ServiceSpecUpdater.tasksDiffer(
+                        newVersion.apply(SpecsInUse.stable(service).getSpec()), newVersion.apply(service.getSpec()));
     }
 
     /** Ensures that only a command with a revision number returns to the specification that was just replaced. */

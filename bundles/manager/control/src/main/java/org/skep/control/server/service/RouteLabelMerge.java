@@ -21,6 +21,8 @@ import org.skep.protocol.TaskPorts;
 final class RouteLabelMerge {
     private static final Pattern SHORT_FORM = Pattern.compile("([^=/:]*)(/[^=:]*)?(?::(.*))?");
 
+    private static final List<String> ACCESS_KEYS = List.of("auth=", "allow=");
+
     private RouteLabelMerge() {}
 
     /**
@@ -44,6 +46,31 @@ final class RouteLabelMerge {
                 .build();
     }
 
+    /** Returns the changed annotations with the earlier form of each route whose requests would lose their protection. */
+    static Annotations keepingProtection(Annotations before, Annotations changed) {
+        List<String> routes = routes(changed.getLabelsOrDefault(LegacyRoutePorts.LABEL, ""));
+        List<String> opened = routes(before.getLabelsOrDefault(LegacyRoutePorts.LABEL, "")).stream()
+                .filter(old -> covering(old, routes)
+                        .filter(route -> ACCESS_KEYS.stream()
+                                .anyMatch(key -> options(route, key).isEmpty()
+                                        && !options(old, key).isEmpty()))
+                        .isPresent())
+                .toList();
+        if (opened.isEmpty()) {
+            return changed;
+        }
+        String label = Stream.concat(
+                        routes.stream().filter(route -> find(route, opened).isEmpty()), opened.stream())
+                .collect(Collectors.joining(" "));
+        return changed.toBuilder().putLabels(LegacyRoutePorts.LABEL, label).build();
+    }
+
+    private static Optional<String> covering(String route, List<String> routes) {
+        return routes.stream()
+                .filter(other -> prefix(route).startsWith(prefix(other)))
+                .max(Comparator.comparing(other -> prefix(other).length()));
+    }
+
     private static String mergeRoutes(Versions<List<String>> all, boolean targetIsOlder) {
         return Versions.mergeLists(all, RouteLabelMerge::address, false, RouteLabelMerge::mergeRoute).stream()
                 .map(route -> targetIsOlder && find(route, all.target()).isEmpty() && !isRedirect(route)
@@ -55,15 +82,13 @@ final class RouteLabelMerge {
     /** A route that was added for the new revision must not avoid the protection that only the old revision needs. */
     private static String withRemovedProtection(String added, Versions<List<String>> all) {
         // Through another host name or a removed prefix, requests can reach any path of the tasks.
-        List<String> reached = all.target().stream()
-                .filter(old -> prefix(added).startsWith(prefix(old)))
-                .max(Comparator.comparing(old -> prefix(old).length()))
+        List<String> reached = covering(added, all.target())
                 .filter(old -> !isRedirect(old)
                         && options(old, "strip-prefix").isEmpty()
                         && options(added, "strip-prefix").isEmpty())
                 .map(List::of)
                 .orElse(all.target());
-        Stream<String> inherited = Stream.of("auth=", "allow=")
+        Stream<String> inherited = ACCESS_KEYS.stream()
                 .filter(key -> options(added, key).isEmpty())
                 .flatMap(key -> reached.stream()
                         .filter(old ->

@@ -1,14 +1,17 @@
 package org.skep.control.server.service;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.skep.api.SkepException;
+import org.skep.control.Stacks;
 import org.skep.control.server.authz.StackView;
 import org.skep.control.server.content.ContentReferenceResolver;
 import org.skep.control.server.network.NetworkAttachmentValidator;
 import org.skep.control.support.ReferenceResolver;
+import org.skep.protocol.Annotations;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
@@ -17,6 +20,7 @@ import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.placement.PublishedPorts;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Resolves a service's references to other objects, and checks its ports against other services. */
@@ -58,8 +62,29 @@ public final class ServiceResolver {
      *
      * @param id the service ID; empty for a new service
      */
-    static void check(String id, ServiceSpec spec, View view) {
+    static void check(String id, ServiceSpec before, ServiceSpec spec, View view) {
         checkPorts(id, spec, view);
+        List<PortConfig> added = new ArrayList<>(spec.getEndpoint().getPortsList());
+        added.removeAll(before.getEndpoint().getPortsList());
+        if (!added.isEmpty()) {
+            checkReservedPorts(spec.getAnnotations(), added, view);
+        }
+    }
+
+    /** A stack may move a port between its services, because the stack's rollback moves the port back. */
+    private static void checkReservedPorts(Annotations owner, List<PortConfig> added, View view) {
+        String stack = Stacks.nameOf(owner);
+        List<Service> earlier = SpecsInUse.awaitingRollback(view)
+                .filter(spec -> !spec.getAnnotations().getName().equals(owner.getName())
+                        && (stack.isEmpty() || !stack.equals(Stacks.nameOf(spec.getAnnotations()))))
+                .map(spec -> Service.newBuilder().setSpec(spec).build())
+                .toList();
+        PublishedPorts.conflict(owner.getName(), added, earlier).ifPresent(conflict -> {
+            throw SkepException.state(
+                    "PORT_CONFLICT",
+                    "port " + conflict.port() + " is reserved for a rollback of service " + Names.of(conflict.owner()),
+                    "the port is free when the update, and the release of its stack, have succeeded");
+        });
     }
 
     private static void checkPorts(String id, ServiceSpec spec, View view) {

@@ -52,6 +52,23 @@ public final class ServiceSpecUpdater {
                 && !tasksDiffer(service.getSpec(), next);
     }
 
+    /**
+     * Whether an update is paused, and independent changes must not resume the update. Canaries and checks could pass a
+     * second time for lack of requests, and added replicas could not start without the image.
+     */
+    public static boolean isRejected(Service service) {
+        return service.getUpdateStatus().getState() == UpdateState.PAUSED
+                && (service.getUpdateStatus().hasChecks()
+                        || service.getUpdateStatus().getImage().getMissing())
+                && !service.hasRetainedSpec();
+    }
+
+    static boolean onlyScales(ServiceSpec before, ServiceSpec after) {
+        ServiceSpec.Builder scaled = before.toBuilder();
+        scaled.getReplicatedBuilder().setReplicas(after.getReplicated().getReplicas());
+        return !before.equals(after) && scaled.build().equals(after);
+    }
+
     /** Whether the tasks must be replaced. The specification version changes only in that case. */
     public static boolean tasksDiffer(ServiceSpec before, ServiceSpec after) {
         return !ImageName.tagged(before.getTask()).equals(ImageName.tagged(after.getTask()))

@@ -57,7 +57,7 @@ public record ServiceWriter(
             // An older leader would start the job at once.
             new FeatureLevelCheck(view).require(FeatureLevel.EXTENSIONS, "scheduled jobs");
         }
-        ServiceResolver.check(id, after, view);
+        ServiceResolver.check(id, before, after, view);
         ServiceDependencyValidator.check(before, after, view);
         CanaryValidator.check(after, view);
         volumes.check(after, view);
@@ -97,7 +97,10 @@ public record ServiceWriter(
         VolumeOperations.createMounted(service.getSpec(), spec, tx);
         Service.Builder changed = service.toBuilder();
         boolean same = spec.equals(service.getSpec());
-        if (ServiceSpecUpdater.keepsUpdateRunning(service, spec)) {
+        boolean staysPaused = independent
+                && ServiceSpecUpdater.isRejected(service)
+                && ServiceSpecUpdater.onlyScales(service.getSpec(), spec);
+        if (staysPaused || ServiceSpecUpdater.keepsUpdateRunning(service, spec)) {
             RollbackTarget.amend(changed.setSpec(spec), service.getSpec(), independent);
             ManagedScaling.recordChange(changed, service, spec);
         } else {
@@ -126,6 +129,15 @@ public record ServiceWriter(
         }
         tx.update(Revisions.record(tx, changed.build(), by, 0));
         return new UpdateHoldWriter(tx).afterUpdate(service);
+    }
+
+    /** Replaces the specification of a paused update, and keeps the update's status and its rollback target. */
+    public static void replaceWithoutResuming(Transaction tx, Service service, ServiceSpec spec, Requester by) {
+        Service changed = service.toBuilder()
+                .setSpec(spec)
+                .setSpecVersion(service.getMeta().getVersion())
+                .build();
+        tx.update(Revisions.record(tx, changed, by, 0));
     }
 
     /**

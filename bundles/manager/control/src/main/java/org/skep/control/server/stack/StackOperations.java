@@ -305,7 +305,8 @@ public final class StackOperations implements ControlMethods {
         return DryRunAbort.update(store, dryRun, tx -> Stream.of(
                         writer.write(tx, spec, prepared, serviceWriter, by),
                         lastChange.apply(tx),
-                        restorable.warnings())
+                        restorable.warnings(),
+                        writer.warnings())
                 .flatMap(List::stream)
                 .toList());
     }

@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
@@ -121,12 +123,45 @@ record StackRestoreWriter(StackMembers saved) {
 
     /** If services of the backup were rolled back, the stack does not run the revision of an unsuccessful release. */
     private Optional<Revision> restoredRevision() {
-        boolean rolledBack = saved.services().stream()
-                .anyMatch(service -> SpecsInUse.isUnfinished(service)
-                        || SpecsInUse.isRollback(service.getUpdateStatus().getState()));
-        return ReleaseHistory.find(saved.view(), saved.stack()).map(history -> history.previous()
-                .filter(previous -> rolledBack && !history.isNewestServing(saved.view()))
-                .orElse(history.newest()));
+        return unsuccessfulRelease()
+                .flatMap(ReleaseHistory::previous)
+                .or(() -> ReleaseHistory.find(saved.view(), saved.stack()).map(ReleaseHistory::newest));
+    }
+
+    private Optional<ReleaseHistory> unsuccessfulRelease() {
+        return ReleaseHistory.find(saved.view(), saved.stack())
+                .filter(history -> history.previous().isPresent() && !history.isNewestServing(saved.view()))
+                .filter(history -> !rolledBackServices().isEmpty());
+    }
+
+    private List<StackObjects.Key> rolledBackServices() {
+        return saved.services().stream()
+                .filter(service -> SpecsInUse.isUnfinished(service)
+                        || SpecsInUse.isRollback(service.getUpdateStatus().getState()))
+                .map(service -> StackObjects.Key.service(Names.of(service)))
+                .toList();
+    }
+
+    /** The changes that were in effect stay, because the data may need a new version, and a password may be revoked. */
+    List<StackChange> warnings() {
+        return unsuccessfulRelease().stream()
+                .flatMap(history -> {
+                    ReleaseUndo.Plan undo = new ReleaseUndo(saved.view(), history, 0).rollback();
+                    List<StackObjects.Key> rolledBack = rolledBackServices();
+                    String changed = Stream.concat(undo.written().keySet().stream(), undo.removed().stream())
+                            .filter(key -> !rolledBack.contains(key))
+                            .map(key -> key.noun() + " " + key.name())
+                            .sorted()
+                            .collect(Collectors.joining(", "));
+                    String warning = "release " + history.newest().getNumber()
+                            + " had not succeeded at the time of the backup, but its changes of these objects stay: "
+                            + changed + "; to undo the changes, deploy the earlier files";
+                    return changed.isEmpty()
+                            ? Stream.empty()
+                            : Stream.of(
+                                    StackChange.newBuilder().setWarning(warning).build());
+                })
+                .toList();
     }
 
     /** The restored data lacks the later migrations, so a rollback to a later revision must not skip its steps. */

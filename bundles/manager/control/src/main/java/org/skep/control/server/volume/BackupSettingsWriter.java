@@ -22,6 +22,7 @@ import org.skep.protocol.access.SwarmUser;
 import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.BackupSettingUser;
 import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.protocol.volume.VolumeBackupRequest;
 import org.skep.store.View;
 
 /** Changes the backup settings of volumes, and records the calling user for {@link BackupRights}. */
@@ -53,12 +54,16 @@ public final class BackupSettingsWriter {
     }
 
     /** Returns the volume with the settings of a command. An admin's retention also applies to existing snapshots. */
-    public Volume save(Volume volume, VolumeBackupPolicy policy, List<BackupSetting> named) {
+    public Volume save(Volume volume, VolumeBackupRequest request) {
+        VolumeBackupPolicy policy = request.getPolicy();
+        List<BackupSetting> named = request.getNamedList();
         RetentionGuard guard = new RetentionGuard(write(volume, policy, named::contains, Optional.empty()));
         if (!mayDeleteSnapshots()) {
             return guard.volume();
         }
-        return named.contains(BackupSetting.BACKUP_SETTING_KEEP)
+        // The flag of one rule must not confirm another rule that a deploy or an operator has shortened.
+        boolean hidesShorterRule = request.getPartialRetention() && new RetentionGuard(volume).isUnconfirmed();
+        return named.contains(BackupSetting.BACKUP_SETTING_KEEP) && !hidesShorterRule
                 ? guard.confirm(policy)
                 : guard.confirmSchedule(policy);
     }

@@ -46,6 +46,13 @@ public record RetentionGuard(Volume volume) {
         return with(applied.setRules(rulesOf(rules)).build());
     }
 
+    /** Whether the stored rules hold snapshots, or will do so from the next backup. */
+    boolean isUnconfirmed() {
+        VolumeBackupPolicy stored = volume.getSpec().getBackup();
+        AppliedRetention applied = applied(stored.getTarget());
+        return applied.hasHeldUntil() || DeletionRules.shortens(applied.getRules(), stored);
+    }
+
     /** Applies the rules to the existing snapshots, and ends their hold. */
     Volume confirm(VolumeBackupPolicy policy) {
         return with(AppliedRetention.newBuilder().setRules(rulesOf(policy)).build());

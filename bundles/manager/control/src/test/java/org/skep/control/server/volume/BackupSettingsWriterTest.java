@@ -18,6 +18,7 @@ import org.skep.protocol.control.DeployStackRequest;
 import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.protocol.volume.VolumeBackupRequest;
 import org.skep.protocol.volume.VolumeBackupRun;
 
 /** Tests who may change which backup settings, through deploys. */
@@ -125,8 +126,32 @@ class BackupSettingsWriterTest extends AuthorizationTestBase {
     }
 
     private void save(VolumeBackupPolicy.Builder policy, BackupSetting named) {
-        managers.store()
-                .write(tx -> tx.update(new BackupSettingsWriter(tx).save(volume(), policy.build(), List.of(named))));
+        save(VolumeBackupRequest.newBuilder().setPolicy(policy).addNamed(named));
+    }
+
+    private void save(VolumeBackupRequest.Builder request) {
+        managers.store().write(tx -> tx.update(new BackupSettingsWriter(tx).save(volume(), request.build())));
+    }
+
+    @Test
+    void flagOfOneRuleDoesNotConfirmAnotherShorterRule() throws InterruptedException {
+        deploy(Role.ADMIN, keeping(30));
+        save(keeping(30), BackupSetting.BACKUP_SETTING_KEEP);
+        VolumeBackupRequest.Builder request = VolumeBackupRequest.newBuilder()
+                .addNamed(BackupSetting.BACKUP_SETTING_KEEP)
+                .setPartialRetention(true);
+        save(request.setPolicy(keeping(20)));
+        assertThat(holdsAt(1)).as("all rules are an admin's").isEmpty();
+
+        assertThat(deploy(Role.ADMIN, keeping(1))).isEmpty();
+        request.setPolicy(keeping(1)).getPolicyBuilder().getKeepBuilder().setYearly(5);
+        save(request);
+        assertThat(holdsAt(2)).containsExactly(2L);
+        save(request);
+        assertThat(holdsAt(3)).containsExactly(2L);
+
+        save(request.setPartialRetention(false));
+        assertThat(holdsAt(4)).isEmpty();
     }
 
     @Test

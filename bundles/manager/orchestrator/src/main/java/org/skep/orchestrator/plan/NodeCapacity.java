@@ -1,4 +1,4 @@
-package org.skep.orchestrator;
+package org.skep.orchestrator.plan;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -9,7 +9,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.placement.GenericResources;
 
 /** The remaining resources of a node, from which its tasks' reservations are subtracted in turn. */
-final class NodeCapacity {
+public final class NodeCapacity {
 
     private final boolean hasReportedResources;
     private final List<GenericResource> advertisedGeneric;
@@ -17,7 +17,7 @@ final class NodeCapacity {
     private long remainingNanoCpus;
     private long remainingMemoryBytes;
 
-    NodeCapacity(Node node) {
+    public NodeCapacity(Node node) {
         Resources resources = node.getDescription().getResources();
         // A node that has not reported its resources yet counts as having room for every task, so that the node's tasks
         // are not stopped.
@@ -32,7 +32,7 @@ final class NodeCapacity {
      * Subtracts the task's reservations and generic resources. Returns false, and subtracts nothing, if they do not
      * fit.
      */
-    boolean tryReserve(Task task) {
+    public boolean tryReserve(Task task) {
         Resources reserved = task.getSpec().getResources().getReservations();
         boolean fits = !hasReportedResources
                 || reserved.getNanoCpus() <= remainingNanoCpus
