@@ -10,16 +10,33 @@ import java.util.List;
  * Restarts the daemon by exiting. Java cannot exec another program, so systemd starts the new process. If systemd does
  * not manage the daemon, the script {@code lib/skepd-successor} starts the new process.
  */
-record DaemonRestarter(Installation installed, Path stateDir, List<String> arguments) implements Runnable {
+final class DaemonRestarter implements Runnable {
 
     /** A failure status (EX_TEMPFAIL), so that service managers restart the daemon. */
     static final int RESTART_EXIT_STATUS = 75;
+
+    private final Installation installed;
+    private final Path stateDir;
+    private final List<String> arguments;
+    private volatile boolean requested;
+
+    DaemonRestarter(Installation installed, Path stateDir, List<String> arguments) {
+        this.installed = installed;
+        this.stateDir = stateDir;
+        this.arguments = arguments;
+    }
+
+    /** Returns the exit status for a stop that has timed out. A service manager may restart only after status 75. */
+    int statusAfterTimeout() {
+        return requested ? RESTART_EXIT_STATUS : 1;
+    }
 
     @Override
     public void run() {
         if (!isSystemdMainProcess()) {
             startRestartScript();
         }
+        requested = true;
         new Thread(() -> System.exit(RESTART_EXIT_STATUS), "restart").start();
     }
 

@@ -43,15 +43,17 @@ final class NodeDaemon implements Daemon {
     private final NodeConfig config;
     private final Distribution distribution;
     private final LocalVersions versions;
+    private final DaemonRestarter restarter;
     private final PrintStream out;
     private final PrintStream err;
     private volatile boolean shellReady;
     private volatile boolean failed;
 
-    NodeDaemon(NodeConfig config, Distribution distribution, LocalVersions versions, PrintStream out, PrintStream err) {
+    NodeDaemon(NodeConfig config, Distribution distribution, LocalVersions versions, DaemonRestarter restarter, PrintStream out, PrintStream err) {
         this.config = config;
         this.distribution = distribution;
         this.versions = versions;
+        this.restarter = restarter;
         this.out = out;
         this.err = err;
     }
@@ -195,7 +197,7 @@ final class NodeDaemon implements Daemon {
             } else {
                 LOG.error("Some bundles did not stop in time; exiting anyway. Threads:\n{}", threadDump());
                 Logging.stop();
-                Runtime.getRuntime().halt(1);
+                Runtime.getRuntime().halt(restarter.statusAfterTimeout());
             }
         } catch (BundleException | IOException | InterruptedException e) {
             LOG.error("Cannot stop cleanly", e);

@@ -81,14 +81,10 @@ public final class Skepd {
             return 0;
         }
         List<String> arguments = List.of(args);
+        DaemonRestarter restarter = new DaemonRestarter(installed, config.stateDir(), arguments);
         LocalVersions versions = new LocalVersions(
-                config.stateDir().resolve("versions"),
-                new Installation(home),
-                installed,
-                releaseKey,
-                arguments,
-                new DaemonRestarter(installed, config.stateDir(), arguments));
-        return new NodeDaemon(config, distribution, versions, out, err).run();
+                config.stateDir().resolve("versions"), new Installation(home), installed, releaseKey, arguments, restarter);
+        return new NodeDaemon(config, distribution, versions, restarter, out, err).run();
     }
 
     private static String version() {
