@@ -49,7 +49,13 @@ final class NodeDaemon implements Daemon {
     private volatile boolean shellReady;
     private volatile boolean failed;
 
-    NodeDaemon(NodeConfig config, Distribution distribution, LocalVersions versions, DaemonRestarter restarter, PrintStream out, PrintStream err) {
+    NodeDaemon(
+            NodeConfig config,
+            Distribution distribution,
+            LocalVersions versions,
+            DaemonRestarter restarter,
+            PrintStream out,
+            PrintStream err) {
         this.config = config;
         this.distribution = distribution;
         this.versions = versions;

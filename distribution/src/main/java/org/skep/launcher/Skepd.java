@@ -83,7 +83,12 @@ public final class Skepd {
         List<String> arguments = List.of(args);
         DaemonRestarter restarter = new DaemonRestarter(installed, config.stateDir(), arguments);
         LocalVersions versions = new LocalVersions(
-                config.stateDir().resolve("versions"), new Installation(home), installed, releaseKey, arguments, restarter);
+                config.stateDir().resolve("versions"),
+                new Installation(home),
+                installed,
+                releaseKey,
+                arguments,
+                restarter);
         return new NodeDaemon(config, distribution, versions, restarter, out, err).run();
     }
 

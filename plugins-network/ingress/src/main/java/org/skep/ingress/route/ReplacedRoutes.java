@@ -27,10 +27,32 @@ final class ReplacedRoutes {
                 .collect(Collectors.groupingBy(replaced -> replaced.route().host()));
     }
 
-    Site apply(Site site) {
-        if (!byHost.containsKey(site.host())) {
-            return site;
+    /** Returns the sites, sorted by host name. */
+    List<Site> apply(List<Site> sites) {
+        Map<String, Site> result = new TreeMap<>();
+        sites.forEach(site -> result.put(site.host(), site));
+        for (String host : byHost.keySet()) {
+            Optional.ofNullable(result.get(host))
+                    .or(() -> Optional.ofNullable(result.get(Route.wildcardOf(host)))
+                            .map(wildcard -> withHost(wildcard, host)))
+                    .flatMap(this::protect)
+                    .ifPresent(site -> result.put(host, site));
         }
+        return List.copyOf(result.values());
+    }
+
+    /** A host name with its own routes does not use the wildcard's routes, so the site repeats those routes. */
+    private static Site withHost(Site wildcard, String host) {
+        return new Site(
+                host,
+                wildcard.tls(),
+                wildcard.bindings().stream()
+                        .map(binding -> binding.withRoute(binding.route().withHost(host)))
+                        .toList());
+    }
+
+    /** Returns empty if the site needs no further protection. */
+    private Optional<Site> protect(Site site) {
         Map<String, Site.Binding> byPath = new TreeMap<>();
         site.bindings().forEach(binding -> byPath.put(binding.route().path(), binding));
         List<Route> routes = Site.routes(List.of(site)).toList();
@@ -42,7 +64,9 @@ final class ReplacedRoutes {
                         .stream())
                 .toList();
         kept.forEach(binding -> byPath.put(binding.route().path(), binding));
-        return new Site(site.host(), site.tls(), List.copyOf(byPath.values()), site.tlsDependents());
+        return kept.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Site(site.host(), site.tls(), List.copyOf(byPath.values()), site.tlsDependents()));
     }
 
     /** {@link ServingRoutes} combines the revisions of one service. */
@@ -53,7 +77,7 @@ final class ReplacedRoutes {
     }
 
     private static Site.Binding protect(Site.Binding serving, Route replaced) {
-        Route route = ServingRoutes.protectedBy(ServingRoutes.onPathOf(replaced, serving.route()), List.of(replaced));
-        return new Site.Binding(serving.serviceId(), serving.serviceName(), route, serving.earlierRoutes());
+        return serving.withRoute(
+                ServingRoutes.protectedBy(ServingRoutes.onPathOf(replaced, serving.route()), List.of(replaced)));
     }
 }

@@ -71,12 +71,9 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
                 }
             }
         }
-        return new RouteTable(
-                sites.build().stream()
-                        .map(new SharedTls(view)::apply)
-                        .map(new ReplacedRoutes(view)::apply)
-                        .toList(),
-                List.copyOf(ignored));
+        List<Site> declared =
+                sites.build().stream().map(new SharedTls(view)::apply).toList();
+        return new RouteTable(new ReplacedRoutes(view).apply(declared), List.copyOf(ignored));
     }
 
     /** Whether the service's routes change when its last old task stops. */

@@ -40,6 +40,10 @@ public record Site(String host, Tls tls, List<Binding> bindings, List<String> tl
             this(serviceId, serviceName, route, List.of());
         }
 
+        Binding withRoute(Route other) {
+            return new Binding(serviceId, serviceName, other, earlierRoutes);
+        }
+
         /** Returns this binding with its form in the other serving revision, and the forms of the replaced binding. */
         Binding withOtherForms(Optional<Route> serving, Optional<Binding> replaced) {
             Stream<Route> stored = replaced.stream()

@@ -21,6 +21,7 @@ import org.skep.control.access.Permission;
 import org.skep.control.status.Goal;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.shell.commands.ConflictRetry;
 import org.skep.shell.commands.completion.ServiceNames;
 import org.skep.shell.commands.field.ReplicaCount;
@@ -118,6 +119,11 @@ public final class ServiceScale implements ShellCommand {
         }
         ServiceSpec.Builder spec = service.getSpec().toBuilder();
         ReplicaCount.set(spec, scale.replicas());
+        // An update without changes would resume a paused update.
+        if (service.getUpdateStatus().getState() == UpdateState.PAUSED
+                && spec.build().equals(service.getSpec())) {
+            return service;
+        }
         return control.services()
                 .update(
                         service.getId(),

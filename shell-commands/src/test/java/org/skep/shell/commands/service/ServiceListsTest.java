@@ -322,6 +322,17 @@ class ServiceListsTest {
     }
 
     @Test
+    void scaleToTheSameCountDoesNotResumeAPausedUpdate() {
+        Service.Builder paused = Fakes.service("paused", 2).toBuilder();
+        paused.getUpdateStatusBuilder().setState(UpdateStatus.UpdateState.PAUSED);
+        control.services.add(paused.build());
+
+        CommandRunner.run(new ServiceScale(control, CLOCK), session, "-d", "paused=2");
+
+        assertThat(control.services().get("paused")).isEqualTo(paused.build());
+    }
+
+    @Test
     void rejectsInvalidScale() {
         for (String scale : List.of("web", "web=", "=3", "web=-1", "web=x", "web=99999999999")) {
             assertThatThrownBy(() -> CommandRunner.run(new ServiceScale(control, CLOCK), session, scale))

@@ -642,10 +642,7 @@ class ReleaseScenariosTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void pathOfARemovedServiceKeepsItsPasswordUntilTheReleaseSucceeds(boolean promoted) throws InterruptedException {
-        shop.as(ADMIN).call(leader -> leader.createSecret(ShopFiles.secret("shop_users", "ann:password")));
-        ServiceSpec.Builder admin = ShopFiles.service("shop_admin", "good1");
-        admin.getAnnotationsBuilder().putLabels("skep.route", "shop.test/admin:80,auth=secret:shop_users");
-        deploy(ADMIN, ShopFiles.stack(FIRST).addServices(admin));
+        deployWithAdminService("shop.test:80", "shop.test/admin");
 
         deploy(CANARY);
         assertThat(protectedRoutes()).containsExactly("shop.test/admin of shop_web");
@@ -677,6 +674,53 @@ class ReleaseScenariosTest {
 
         rollBack();
         assertThat(protectedRoutes()).isEqualTo(before);
+    }
+
+    private void deployWithAdminService(String siteRoute, String adminAddress) throws InterruptedException {
+        shop.as(ADMIN).call(leader -> leader.createSecret(ShopFiles.secret("shop_users", "ann:password")));
+        ServiceSpec.Builder admin =
+                withRoute(ShopFiles.service("shop_admin", "good1"), adminAddress + ":80,auth=secret:shop_users");
+        deploy(ADMIN, withWeb(FIRST, web -> withRoute(web, siteRoute)).addServices(admin));
+    }
+
+    private static ServiceSpec.Builder withRoute(ServiceSpec.Builder service, String route) {
+        service.getAnnotationsBuilder().putLabels("skep.route", route);
+        return service;
+    }
+
+    @Test
+    void hostNameOfARemovedServiceKeepsItsPasswordBelowAWildcard() throws InterruptedException {
+        String wildcard = "*.shop.test:80,tls=off";
+        deployWithAdminService(wildcard, "admin.shop.test");
+
+        deploy(ADMIN, withWeb(CANARY, web -> withRoute(web, wildcard)));
+
+        assertThat(protectedRoutes()).containsExactly("admin.shop.test of shop_web");
+    }
+
+    @Test
+    void restoreOfTheOldRevisionBringsBackAProtectedService() throws InterruptedException {
+        deployWithAdminService("shop.test:80", "shop.test/admin");
+        deploy(CANARY);
+        BackupContent backup = shop.swarm.backUp();
+
+        shop.restoreStack(ADMIN, STACK, backup);
+        shop.swarm.settle();
+
+        assertThat(protectedRoutes()).containsExactly("shop.test/admin of shop_admin");
+    }
+
+    @Test
+    void openRouteThatReplacesAProtectedRouteWaitsForThePromotion() throws InterruptedException {
+        shop.as(ADMIN).call(leader -> leader.createSecret(ShopFiles.secret("shop_users", "ann:password")));
+        deploy(FIRST.with(Key.AUTH, "shop_users"));
+        deploy(CANARY.with(Key.AUTH, "shop_users"));
+
+        shop.updateWeb(ADMIN, web -> withRoute(web, "other.test:80"));
+        shop.swarm.settle();
+
+        assertThat(Site.stored(shop.ingress.localView())).map(Site::host).containsExactly("shop.test");
+        assertThat(protectedRoutes()).containsExactly("shop.test of shop_web");
     }
 
     private List<String> protectedRoutes() {

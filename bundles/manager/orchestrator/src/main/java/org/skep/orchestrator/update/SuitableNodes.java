@@ -2,6 +2,8 @@ package org.skep.orchestrator.update;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.skep.orchestrator.plan.NodeCapacity;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.Node;
@@ -11,10 +13,14 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.Platforms;
+import org.skep.protocol.placement.PublishedPorts;
+import org.skep.protocol.placement.PublishedPorts.HostPort;
 import org.skep.store.View;
 
 /** The nodes that may run the new tasks of an update. The scheduler can reject more nodes, but accepts no others. */
 record SuitableNodes(View view, Service service) {
+
+    private static final String NO_ROOM = "no suitable node has the resources and host ports that a new task needs";
 
     List<Node> all() {
         return view.nodes().all().stream()
@@ -25,23 +31,41 @@ record SuitableNodes(View view, Service service) {
                 .toList();
     }
 
-    /** Returns why no node could run a new task, even after all old tasks have stopped. */
-    Optional<String> findObstacle() {
+    /**
+     * Returns why the new tasks could not run, even after the old tasks have stopped. New constraints may end a global
+     * service on purpose, and its tasks cannot move to other nodes.
+     */
+    Optional<String> findObstacle(List<Task> oldTasks) {
         List<Node> nodes = all();
+        if (service.getSpec().hasGlobal()) {
+            Set<String> oldNodes = oldTasks.stream().map(Task::getNodeId).collect(Collectors.toSet());
+            List<Node> current = nodes.stream()
+                    .filter(node -> oldNodes.contains(node.getId()))
+                    .toList();
+            return Optional.of(NO_ROOM)
+                    .filter(any -> !current.isEmpty() && current.stream().noneMatch(this::hasRoom));
+        }
         if (nodes.isEmpty()) {
             return Optional.of(
                     "no suitable node is active and meets the constraints and the platform of the new tasks");
         }
-        return nodes.stream().anyMatch(this::hasRoom)
-                ? Optional.empty()
-                : Optional.of("no suitable node has the resources that a new task reserves");
+        return Optional.of(NO_ROOM).filter(any -> nodes.stream().noneMatch(this::hasRoom));
     }
 
     private boolean hasRoom(Node node) {
+        List<Task> others =
+                view.tasks().onNode(node.getId()).stream().filter(this::stays).toList();
         NodeCapacity capacity = new NodeCapacity(node);
-        view.tasks().onNode(node.getId()).stream().filter(this::stays).forEach(capacity::tryReserve);
+        others.forEach(capacity::tryReserve);
+        Set<HostPort> ports =
+                PublishedPorts.onHost(service.getSpec().getEndpoint().getPortsList());
         return capacity.tryReserve(
-                Task.newBuilder().setSpec(service.getSpec().getTask()).build());
+                        Task.newBuilder().setSpec(service.getSpec().getTask()).build())
+                && others.stream()
+                        .flatMap(task -> PublishedPorts.onHost(
+                                task.getEndpoint().getSpec().getPortsList())
+                                .stream())
+                        .noneMatch(ports::contains);
     }
 
     /** Jobs end, and the same deploy may reduce the reservations of another service. */

@@ -17,6 +17,7 @@ import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.Times;
 import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateConfig.FailureAction;
 import org.skep.protocol.UpdateHolds;
@@ -33,7 +34,10 @@ import org.skep.store.loop.Timers;
 public final class UpdateSupervisor {
 
     private static final Duration PULL_POLL_INTERVAL = Duration.ofMillis(50);
-    private static final Duration SLOW_PULL_POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration SLOW_POLL_INTERVAL = Duration.ofSeconds(1);
+
+    /** The same deploy may make room by changing other services, and Docker's client sends those changes one by one. */
+    private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(5);
 
     private final Store store;
     private final NodeRequestBroker broker;
@@ -174,14 +178,7 @@ public final class UpdateSupervisor {
             if (oldTasks.isEmpty()) {
                 return true;
             }
-            // With start-first, the old task stays while the new task is pending. Constraints may end a global service.
-            Optional<String> obstacle =
-                    service.getSpec().hasReplicated() && !progress.settings().startFirst()
-                            ? new SuitableNodes(plan.view(), service).findObstacle()
-                            : Optional.empty();
-            if (obstacle.isPresent()) {
-                UpdateImage missing = UpdateImage.newBuilder().setMissing(true).build();
-                updateService(service, (tx, current) -> UpdateStates.withImage(current, missing, obstacle.get()));
+            if (!hasSuitableNode(plan, progress, oldTasks)) {
                 return false;
             }
             images.put(service.getId(), new ImagePreparation(broker, plan, oldTasks));
@@ -194,10 +191,30 @@ public final class UpdateSupervisor {
         }
         if (!image.ready()) {
             scheduleWakeup(
-                    progress,
-                    plan.now().plus(image.status().getPulling() ? SLOW_PULL_POLL_INTERVAL : PULL_POLL_INTERVAL));
+                    progress, plan.now().plus(image.status().getPulling() ? SLOW_POLL_INTERVAL : PULL_POLL_INTERVAL));
         }
         return image.ready();
+    }
+
+    /** Fails the update if the result stays false. With start-first, an old task stays while its new task is pending. */
+    private boolean hasSuitableNode(ServicePlan plan, UpdateProgress progress, List<Task> oldTasks)
+            throws InterruptedException {
+        Service service = plan.service();
+        Optional<String> obstacle = progress.settings().startFirst()
+                ? Optional.empty()
+                : new SuitableNodes(plan.view(), service).findObstacle(oldTasks);
+        if (obstacle.isEmpty()) {
+            return true;
+        }
+        if (plan.now()
+                .isBefore(
+                        Times.instant(service.getUpdateStatus().getStartedAt()).plus(ROOM_TIMEOUT))) {
+            scheduleWakeup(progress, plan.now().plus(SLOW_POLL_INTERVAL));
+        } else {
+            UpdateImage missing = UpdateImage.newBuilder().setMissing(true).build();
+            updateService(service, (tx, current) -> UpdateStates.withImage(current, missing, obstacle.get()));
+        }
+        return false;
     }
 
     /**

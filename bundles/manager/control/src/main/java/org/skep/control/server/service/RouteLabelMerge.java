@@ -18,7 +18,7 @@ import org.skep.protocol.TaskPorts;
  * Merges the label of routes by address and by option, so that one change does not drop the password of another change.
  * The core does this, because a rollback must work while the plug-in is stopped.
  */
-final class RouteLabelMerge {
+public final class RouteLabelMerge {
     private static final Pattern SHORT_FORM = Pattern.compile("([^=/:]*)(/[^=:]*)?(?::(.*))?");
 
     private static final List<String> ACCESS_KEYS = List.of("auth=", "allow=");
@@ -48,21 +48,44 @@ final class RouteLabelMerge {
 
     /** Returns the changed annotations with the earlier form of each route whose requests would lose their protection. */
     static Annotations keepingProtection(Annotations before, Annotations changed) {
-        List<String> routes = routes(changed.getLabelsOrDefault(LegacyRoutePorts.LABEL, ""));
-        List<String> opened = routes(before.getLabelsOrDefault(LegacyRoutePorts.LABEL, "")).stream()
-                .filter(old -> covering(old, routes)
-                        .filter(route -> ACCESS_KEYS.stream()
-                                .anyMatch(key -> options(route, key).isEmpty()
-                                        && !options(old, key).isEmpty()))
-                        .isPresent())
+        List<String> earlier = routes(before);
+        List<String> routes = routes(changed);
+        List<String> added = routes.stream()
+                .filter(route -> covering(route, earlier).isEmpty())
+                .toList();
+        // The requests of a removed route go to a shorter path. Otherwise, an added route may be the route's new name.
+        List<String> opened = earlier.stream()
+                .filter(old -> covering(old, routes).map(List::of).orElse(added).stream()
+                        .anyMatch(route -> opens(route, old)))
                 .toList();
         if (opened.isEmpty()) {
             return changed;
         }
-        String label = Stream.concat(
-                        routes.stream().filter(route -> find(route, opened).isEmpty()), opened.stream())
-                .collect(Collectors.joining(" "));
+        Stream<String> kept = routes.stream()
+                .filter(route -> find(route, opened).isEmpty())
+                .filter(route -> !added.contains(route) || opened.stream().noneMatch(old -> opens(route, old)));
+        String label = Stream.concat(kept, opened.stream()).collect(Collectors.joining(" "));
         return changed.toBuilder().putLabels(LegacyRoutePorts.LABEL, label).build();
+    }
+
+    private static boolean opens(String route, String old) {
+        return !isRedirect(route)
+                && ACCESS_KEYS.stream()
+                        .anyMatch(key -> options(route, key).isEmpty()
+                                && !options(old, key).isEmpty());
+    }
+
+    /** Whether the service has a route with a password or subnets, and no address that the other services have. */
+    public static boolean hasOwnProtectedRoute(Annotations service, List<Annotations> others) {
+        List<String> taken =
+                others.stream().flatMap(other -> routes(other).stream()).toList();
+        return routes(service).stream().allMatch(route -> find(route, taken).isEmpty())
+                && routes(service).stream().anyMatch(route -> ACCESS_KEYS.stream()
+                        .anyMatch(key -> !options(route, key).isEmpty()));
+    }
+
+    private static List<String> routes(Annotations annotations) {
+        return routes(annotations.getLabelsOrDefault(LegacyRoutePorts.LABEL, ""));
     }
 
     private static Optional<String> covering(String route, List<String> routes) {

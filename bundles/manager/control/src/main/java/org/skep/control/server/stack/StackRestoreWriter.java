@@ -1,6 +1,8 @@
 package org.skep.control.server.stack;
 
 import com.google.protobuf.Message;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,14 +15,18 @@ import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentReference;
 import org.skep.control.server.content.StoredContent;
+import org.skep.control.server.service.RouteLabelMerge;
 import org.skep.control.server.service.ServiceWriter;
 import org.skep.control.support.ReferenceResolver;
+import org.skep.protocol.Annotations;
 import org.skep.protocol.Names;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.placement.Outdated;
+import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackChange;
@@ -42,7 +48,29 @@ record StackRestoreWriter(StackMembers saved) {
         objects.values()
                 .removeIf(object -> object instanceof NetworkSpec network
                         && (network.getIngress() || network.getAnnotations().containsLabels(PredefinedNetworks.LABEL)));
+        objects.putAll(removedProtectedServices());
         return StackObjects.toSpec(objects);
+    }
+
+    /** Without these services, the old revision of another service would get their requests without a password. */
+    private Map<StackObjects.Key, Message> removedProtectedServices() {
+        List<Annotations> others = saved.services().stream()
+                .map(service -> service.getSpec().getAnnotations())
+                .toList();
+        Map<StackObjects.Key, Message> removed = new LinkedHashMap<>();
+        unsuccessfulRelease()
+                .ifPresent(history -> removed.putAll(
+                        new ReleaseUndo(saved.view(), history, 0).rollback().written()));
+        removed.entrySet()
+                .removeIf(object -> !(object.getValue() instanceof ServiceSpec spec
+                        && saved.view().services().named(object.getKey().name()).isEmpty()
+                        && RouteLabelMerge.hasOwnProtectedRoute(spec.getAnnotations(), others)
+                        && PublishedPorts.conflict(
+                                        "",
+                                        spec.getEndpoint().getPortsList(),
+                                        saved.view().services().all())
+                                .isEmpty()));
+        return removed;
     }
 
     List<StackChange> write(
@@ -147,7 +175,8 @@ record StackRestoreWriter(StackMembers saved) {
         return unsuccessfulRelease().stream()
                 .flatMap(history -> {
                     ReleaseUndo.Plan undo = new ReleaseUndo(saved.view(), history, 0).rollback();
-                    List<StackObjects.Key> rolledBack = rolledBackServices();
+                    Set<StackObjects.Key> rolledBack = new HashSet<>(rolledBackServices());
+                    rolledBack.addAll(removedProtectedServices().keySet());
                     String changed = Stream.concat(undo.written().keySet().stream(), undo.removed().stream())
                             .filter(key -> !rolledBack.contains(key))
                             .map(key -> key.noun() + " " + key.name())

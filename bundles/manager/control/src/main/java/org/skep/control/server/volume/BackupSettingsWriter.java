@@ -61,8 +61,11 @@ public final class BackupSettingsWriter {
         if (!mayDeleteSnapshots()) {
             return guard.volume();
         }
-        // The flag of one rule must not confirm another rule that a deploy or an operator has shortened.
-        boolean hidesShorterRule = request.getPartialRetention() && new RetentionGuard(volume).isUnconfirmed();
+        // A flag must not confirm another rule that a deploy or an operator has shortened or removed.
+        VolumeBackupPolicy stored = volume.getSpec().getBackup();
+        boolean lengthens = !DeletionRules.keepingRetention(policy, stored).equals(stored);
+        boolean hidesShorterRule =
+                (request.getPartialRetention() || lengthens) && new RetentionGuard(volume).isUnconfirmed();
         return named.contains(BackupSetting.BACKUP_SETTING_KEEP) && !hidesShorterRule
                 ? guard.confirm(policy)
                 : guard.confirmSchedule(policy);

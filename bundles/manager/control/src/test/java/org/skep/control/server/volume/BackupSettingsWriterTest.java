@@ -150,8 +150,12 @@ class BackupSettingsWriterTest extends AuthorizationTestBase {
         save(request);
         assertThat(holdsAt(3)).containsExactly(2L);
 
-        save(request.setPartialRetention(false));
-        assertThat(holdsAt(4)).isEmpty();
+        request.setPartialRetention(false).getPolicyBuilder().getKeepBuilder().setYearly(6);
+        save(request);
+        assertThat(holdsAt(4)).as("after a longer rule").containsExactly(2L);
+
+        save(request);
+        assertThat(holdsAt(5)).isEmpty();
     }
 
     @Test
