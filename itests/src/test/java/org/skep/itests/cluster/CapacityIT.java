@@ -6,7 +6,9 @@ import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,6 +21,10 @@ import org.skep.itests.hosts.VirtualHosts;
 class CapacityIT {
 
     private static final int SMALL_HEAP = 128;
+
+    /** On a busy machine, three managers with almost full heaps need minutes to change all tasks. */
+    private static final Duration BULK_TIMEOUT = Duration.ofMinutes(5);
+
     private static final String DOES_NOT_FIT = "does not fit in the managers' memory";
 
     @RegisterExtension
@@ -47,9 +53,13 @@ class CapacityIT {
     }
 
     private static void awaitPendingTasks(VirtualHost host, int count) {
-        eventually(count + " tasks are pending on " + host, () -> {
-            assertThat(metrics(host)).contains("skep_tasks{state=\"pending\"} " + count + "\n");
-            return true;
+        awaitTasks(host, "pending", count);
+    }
+
+    private static void awaitTasks(VirtualHost host, String state, int count) {
+        SwarmFixture.awaitValue(count + " tasks are " + state + " on " + host, BULK_TIMEOUT, () -> {
+            assertThat(metrics(host)).contains("skep_tasks{state=\"" + state + "\"} " + count + "\n");
+            return Optional.of(true);
         });
     }
 
@@ -78,7 +88,7 @@ class CapacityIT {
         // An update keeps the replaced tasks, which doubles their number.
         awaitPendingTasks(third, 13200);
         swarm.skep("service update --detach --force web");
-        eventually("all tasks are replaced", () -> metrics(third).contains("skep_tasks{state=\"shutdown\"} 13200\n"));
+        awaitTasks(third, "shutdown", 13200);
 
         VirtualHost leader = swarm.leader();
         leader.skepd().kill();
