@@ -68,6 +68,8 @@ public final class HeartbeatProtocol extends Protocol {
     }
 
     private static final long HEARTBEAT_MILLIS = 125;
+    /** The default and the minimum. On hosts that pause, a system property raises the number. */
+    private static final int MISSED_HEARTBEATS = 6;
     /** While all managers are connected, the address list is checked only once per this many heartbeats. */
     private static final int HEARTBEATS_PER_DIAL = 8;
 
@@ -89,7 +91,8 @@ public final class HeartbeatProtocol extends Protocol {
      */
     public HeartbeatProtocol(String self, Supplier<Map<Endpoint, String>> knownManagers) {
         this.self = self;
-        peerTable = new PeerTable(self, this::onUnreachable);
+        int missedHeartbeats = Math.max(MISSED_HEARTBEATS, Integer.getInteger("skep.raft.missed-heartbeats", 0));
+        peerTable = new PeerTable(self, missedHeartbeats, this::onUnreachable);
         dialer = new PeerDialer(self, knownManagers, nodeId -> find(nodeId).isPresent(), this::sendHello);
     }
 

@@ -20,11 +20,6 @@ final class PeerTable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerTable.class);
 
-    /**
-     * A peer is unreachable after this many missed heartbeats. Heartbeat intervals are counted instead of measuring
-     * time, so that a pause of this process does not make peers appear unreachable.
-     */
-    private static final int MAX_MISSED_HEARTBEATS = 6;
     /** The number of heartbeat intervals within which a peer must reconnect after its connection closes. */
     private static final int HEARTBEATS_AFTER_CLOSE = 2;
 
@@ -38,11 +33,17 @@ final class PeerTable {
     private final Map<String, RaftLogPosition> positions = new ConcurrentHashMap<>();
 
     private final String self;
+    private final int maxMissedHeartbeats;
     private final Consumer<Address> onUnreachable;
 
-    /** @param onUnreachable called when a peer becomes unreachable */
-    PeerTable(String self, Consumer<Address> onUnreachable) {
+    /**
+     * @param maxMissedHeartbeats a peer is unreachable after this many missed heartbeats. Heartbeat intervals are
+     *     counted instead of measuring time, so that a pause of this process does not make peers appear unreachable.
+     * @param onUnreachable called when a peer becomes unreachable
+     */
+    PeerTable(String self, int maxMissedHeartbeats, Consumer<Address> onUnreachable) {
         this.self = self;
+        this.maxMissedHeartbeats = maxMissedHeartbeats;
         this.onUnreachable = onUnreachable;
     }
 
@@ -74,7 +75,7 @@ final class PeerTable {
                         peer.nodeId(),
                         new PeerLiveness(
                                 peer.address(),
-                                peer.missedHeartbeats() >= MAX_MISSED_HEARTBEATS / 2,
+                                peer.missedHeartbeats() >= maxMissedHeartbeats / 2,
                                 peer.report().positions().getOrDefault(self, RaftLogPosition.NONE)));
             }
         }
@@ -119,7 +120,7 @@ final class PeerTable {
             previousPeer = peers.get(nodeId);
         }
         if (previousPeer != null) {
-            if (previousPeer.isReachable() && previousPeer.missedHeartbeats() < MAX_MISSED_HEARTBEATS / 2) {
+            if (previousPeer.isReachable() && previousPeer.missedHeartbeats() < maxMissedHeartbeats / 2) {
                 return Optional.empty();
             }
             markUnreachable(previousPeer, "it has restarted");
@@ -137,7 +138,7 @@ final class PeerTable {
     void countMissedHeartbeat() {
         for (RaftPeer peer : all()) {
             peer.missedHeartbeats(peer.missedHeartbeats() + 1);
-            if (peer.isReachable() && peer.missedHeartbeats() >= MAX_MISSED_HEARTBEATS) {
+            if (peer.isReachable() && peer.missedHeartbeats() >= maxMissedHeartbeats) {
                 markUnreachable(peer, "its heartbeats have stopped");
             } else if (peer.missedHeartbeats() >= HEARTBEATS_UNTIL_REMOVAL) {
                 remove(peer);
@@ -147,12 +148,12 @@ final class PeerTable {
 
     /** Shortens the peer's timeout, because a running peer reconnects immediately. */
     void onConnectionClosed(RaftPeer peer) {
-        peer.missedHeartbeats(Math.max(peer.missedHeartbeats(), MAX_MISSED_HEARTBEATS - HEARTBEATS_AFTER_CLOSE));
+        peer.missedHeartbeats(Math.max(peer.missedHeartbeats(), maxMissedHeartbeats - HEARTBEATS_AFTER_CLOSE));
     }
 
     /** Marks the peer unreachable if the peer has sent nothing since the connection closed. */
     void onConnectionRefused(RaftPeer peer) {
-        if (peer.missedHeartbeats() >= MAX_MISSED_HEARTBEATS - HEARTBEATS_AFTER_CLOSE) {
+        if (peer.missedHeartbeats() >= maxMissedHeartbeats - HEARTBEATS_AFTER_CLOSE) {
             markUnreachable(peer, "connection refused");
         }
     }
