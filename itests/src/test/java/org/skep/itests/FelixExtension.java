@@ -50,6 +50,8 @@ final class FelixExtension implements BeforeAllCallback, AfterAllCallback, Invoc
     public void beforeAll(ExtensionContext context) throws IOException {
         System.setProperty(FIRST_THREAD, Long.toString(new Thread().getId()));
         System.setProperty(STATE_DIRECTORY, Distribution.workDirectory("wiring").toString());
+        // As in bin/skepd. Otherwise the SSH server's component fails to start.
+        System.setProperty("org.apache.sshd.security.registrars", "none");
         ExamSystem system = PaxExamRuntime.createTestSystem(options());
         TestProbeBuilder probe = system.createProbe();
         Class<?> type = context.getRequiredTestClass();
