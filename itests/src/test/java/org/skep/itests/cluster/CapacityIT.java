@@ -12,12 +12,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.StalledClients;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Fills managers that have a small heap. A daemon exits if its heap is exhausted, so too low an estimate fails. */
+@LongTest
 class CapacityIT {
 
     private static final int SMALL_HEAP = 128;

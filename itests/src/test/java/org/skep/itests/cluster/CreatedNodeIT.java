@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Program;
 import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
+import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -28,6 +29,7 @@ import org.skep.itests.hosts.VirtualHosts;
  * host is wiped.
  */
 @Requires({SSHD, DPKG})
+@LongTest
 class CreatedNodeIT {
 
     /** Mounts overlays, so that the host sees the machine's files but its own changes stay private. */

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
+import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.HostGitServer;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -36,6 +37,7 @@ import org.skep.itests.hosts.VirtualHosts;
  * out, because its commands contact a public CA.
  */
 @Requires({BUILDX, HAPROXY, RESTIC, GIT, SSHD, POSTGRESQL, PSYCOPG})
+@LongTest
 class DeployGuideIT {
 
     @RegisterExtension

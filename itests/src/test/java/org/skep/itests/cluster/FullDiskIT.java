@@ -9,12 +9,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.ConfigWriters;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests three managers when one manager's disk is full. */
+@LongTest
 class FullDiskIT {
 
     @RegisterExtension

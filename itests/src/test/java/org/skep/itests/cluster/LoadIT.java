@@ -6,6 +6,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.CpuLoadScenario;
 import org.skep.itests.hosts.VirtualHosts;
 
@@ -14,6 +15,7 @@ import org.skep.itests.hosts.VirtualHosts;
  * the load would disturb tests that measure time.
  */
 @Tag("alone")
+@LongTest
 class LoadIT {
 
     @RegisterExtension

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.LongTest;
 import org.skep.itests.bench.agents.SimulatedWorkers;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.BackgroundProcess;
@@ -18,6 +19,7 @@ import org.skep.itests.hosts.VirtualHosts;
 /**
  * Tests more tasks than this machine can run, on many networks. One host is real, and the other nodes are simulated.
  */
+@LongTest
 class ManyTasksIT {
 
     private static final int NETWORKS = 10;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.cluster.support.TaskContainer;
 import org.skep.itests.cluster.support.TrafficGenerator;
@@ -104,6 +105,7 @@ abstract class NetworkFailureCases extends SharedSwarmCases {
 
     /** The node receives its task's shutdown while the kernel still has the rules that include the task. */
     @Test
+    @LongTest
     void daemonThatReturnsAfterItWasMarkedDownDropsNoConnections() {
         deployServices();
         List<String> earlierReports = downNodeReports();
@@ -126,6 +128,7 @@ abstract class NetworkFailureCases extends SharedSwarmCases {
     }
 
     @Test
+    @LongTest
     void serviceNameResolvesDuringScalingUpdateAndHostLoss() {
         deployServices();
         VirtualHost lost = swarm.followers().get(0);
@@ -165,6 +168,7 @@ abstract class NetworkFailureCases extends SharedSwarmCases {
     }
 
     @Test
+    @LongTest
     void servicesRestartInDependencyOrderAfterTotalPowerFailure() {
         VirtualHost manager = hosts.get(1);
         manager.skepd()

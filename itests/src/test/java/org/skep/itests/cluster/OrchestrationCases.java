@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.skep.itests.Distribution;
+import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
@@ -273,6 +274,7 @@ abstract class OrchestrationCases extends SharedSwarmCases {
     }
 
     @Test
+    @LongTest
     void createsAndDeletesOneThousandPendingServices() {
         String batch = IntStream.range(0, 1000)
                 .mapToObj(i ->

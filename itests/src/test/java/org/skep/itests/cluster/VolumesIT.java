@@ -18,6 +18,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Program;
 import org.skep.api.testing.Requires;
+import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.MovingDatabase;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -240,6 +241,7 @@ class VolumesIT {
     @Test
     @Order(Integer.MAX_VALUE)
     @Requires(POSTGRESQL)
+    @LongTest
     void databaseKeepsItsRowsWhenMovesFail() throws IOException {
         try (MovingDatabase database = new MovingDatabase(hosts, swarm)) {
             VirtualHost source = database.host();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.itests.Distribution;
+import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.ConfigWriters;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -126,6 +127,7 @@ class WorkersIT {
     /** Runs last, because the hosts keep the new version. */
     @Test
     @Order(Integer.MAX_VALUE)
+    @LongTest
     void upgradesAllHostsWithoutRestartingTasks() {
         String old = Distribution.unpack().version();
         Path archive = Distribution.unpack().archive("0.99.0", worker.home());

@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Requires;
+import org.skep.itests.LongTest;
 import org.skep.itests.differential.Transcript.Difference;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
@@ -19,6 +20,7 @@ import org.skep.itests.peer.SwarmMode;
  * {@link KnownDifferences}.
  */
 @Requires(DOCKERD_28)
+@LongTest
 class DifferentialIT {
 
     @RegisterExtension
