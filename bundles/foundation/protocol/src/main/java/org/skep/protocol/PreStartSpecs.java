@@ -45,7 +45,7 @@ public final class PreStartSpecs {
             // The service's user, groups and directory may not exist in another image.
             container.setImage(ImageName.tagged(step.getImage()));
             container.clearUser().clearGroups().clearDir();
-            if (!RegistryLogins.registryOf(step.getImage()).equals(RegistryLogins.registryOf(service.getImage()))) {
+            if (!RegistryLogins.hasImage(RegistryLogins.registryOf(service.getImage()), step.getImage())) {
                 container.clearPullOptions();
             }
         }

@@ -1,6 +1,8 @@
 package org.skep.protocol;
 
 import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Stores registry credentials as internal secrets, one for each registry. The data is JSON in the format of the
@@ -16,7 +18,25 @@ public final class RegistryLogins {
      */
     private static final String PREFIX = "registry:";
 
+    /** Images, stored logins and stored services can use any of these names for Docker Hub. */
+    private static final List<String> DEFAULT_NAMES =
+            List.of(DEFAULT, "docker.io", "index.docker.io", "registry-1.docker.io");
+
     private RegistryLogins() {}
+
+    /** Returns all names of a registry, starting with the given name. */
+    public static List<String> names(String registry) {
+        return DEFAULT_NAMES.contains(registry)
+                ? Stream.concat(Stream.of(registry), DEFAULT_NAMES.stream())
+                        .distinct()
+                        .toList()
+                : List.of(registry);
+    }
+
+    /** Returns whether an image comes from the registry. */
+    public static boolean hasImage(String registry, String image) {
+        return names(registry).contains(registryOf(image));
+    }
 
     /** Returns the registry of an image: {@code HOST[:PORT]} or {@link #DEFAULT}. */
     public static String registryOf(String image) {

@@ -1,6 +1,7 @@
 package org.skep.store;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.RegistryLogins;
 import org.skep.protocol.Secret;
@@ -18,11 +19,12 @@ public final class RegistryAuthInjector {
 
     public static Task inject(Task task, View view) {
         ContainerSpec container = task.getSpec().getContainer();
-        String registry = container.getPullOptions().getRegistry();
         // The image may have changed. Never send one registry's credentials to another.
-        Optional<Secret> login = registry.equals(RegistryLogins.registryOf(container.getImage()))
-                ? view.secrets().named(RegistryLogins.secretName(registry))
-                : Optional.empty();
+        Optional<Secret> login =
+                RegistryLogins.hasImage(container.getPullOptions().getRegistry(), container.getImage())
+                        ? findLogins(RegistryLogins.registryOf(container.getImage()), view)
+                                .findFirst()
+                        : Optional.empty();
         if (login.isEmpty()) {
             return task;
         }
@@ -32,6 +34,12 @@ public final class RegistryAuthInjector {
                 .getPullOptionsBuilder()
                 .setRegistryAuth(RegistryLogins.header(login.get()));
         return filled.build();
+    }
+
+    /** Returns the stored logins under all names of a registry. The login with the given name comes first. */
+    public static Stream<Secret> findLogins(String registry, View view) {
+        return RegistryLogins.names(registry).stream()
+                .flatMap(name -> view.secrets().named(RegistryLogins.secretName(name)).stream());
     }
 
     /** Returns the request that makes a node pull the image of such tasks. */

@@ -59,11 +59,8 @@ public record ImagePolicy(View view, StackScope scope) {
 
     private static boolean usesLogin(ServiceSpec service, String image) {
         return !SwarmImageName.hasHost(image)
-                && service.getTask()
-                        .getContainer()
-                        .getPullOptions()
-                        .getRegistry()
-                        .equals(RegistryLogins.registryOf(image));
+                && RegistryLogins.hasImage(
+                        service.getTask().getContainer().getPullOptions().getRegistry(), image);
     }
 
     /** A build names its image {@code STACK-SERVICE}, so the stacks {@code a} and {@code a-b} can use the same name. */

@@ -20,6 +20,7 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.support.DynamicReference;
 import org.skep.protocol.RegistryLogins;
 import org.skep.protocol.Secret;
+import org.skep.store.RegistryAuthInjector;
 
 /** Queries registries through this node's runtime, with the credentials from this manager's copy of the state. */
 @Component(service = ImageOperations.class)
@@ -64,18 +65,22 @@ public final class ImageOperations implements Images {
             String name = secret.getSpec().getAnnotations().getName();
             if (name.startsWith(prefix)) {
                 String registry = name.substring(prefix.length());
-                auths.put(registry.equals(RegistryLogins.DEFAULT) ? "" : registry, RegistryLogins.header(secret));
+                auths.put(registry, RegistryLogins.header(secret));
             }
         }
+        auths.keySet().removeAll(RegistryLogins.names(RegistryLogins.DEFAULT));
+        findRegistryHeader(RegistryLogins.DEFAULT).ifPresent(header -> auths.put("", header));
         nodeImages.build(build, auths, output);
     }
 
     private String findAuthHeader(String image) {
-        return store.localView()
-                .secrets()
-                .named(RegistryLogins.secretName(RegistryLogins.registryOf(image)))
-                .map(RegistryLogins::header)
-                .orElse("");
+        return findRegistryHeader(RegistryLogins.registryOf(image)).orElse("");
+    }
+
+    private Optional<String> findRegistryHeader(String registry) {
+        return RegistryAuthInjector.findLogins(registry, store.localView())
+                .findFirst()
+                .map(RegistryLogins::header);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package org.skep.control.server.cluster;
 
 import com.google.protobuf.ByteString;
-import java.util.Optional;
+import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -18,6 +18,7 @@ import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.store.Kind;
+import org.skep.store.RegistryAuthInjector;
 
 /** Serves the Control API calls that store and remove registry credentials. */
 @Component
@@ -42,10 +43,13 @@ public final class RegistryOperations implements ControlMethods {
                 .setData(ByteString.copyFromUtf8(credentials))
                 .build();
         store.update(tx -> {
-            Optional<Secret> before = tx.secrets().named(RegistryLogins.secretName(registry));
-            if (before.isPresent()) {
-                tx.update(before.get().toBuilder().setSpec(spec).build());
-            } else {
+            for (Secret stored : RegistryAuthInjector.findLogins(registry, tx).toList()) {
+                Secret.Builder changed = stored.toBuilder();
+                changed.getSpecBuilder().setData(spec.getData());
+                tx.update(changed.build());
+            }
+            // Managers of earlier versions find a login only under the image's name for the registry.
+            if (tx.secrets().named(RegistryLogins.secretName(registry)).isEmpty()) {
                 tx.create(Secret.newBuilder()
                         .setId(Ids.random())
                         .setInternal(true)
@@ -58,16 +62,16 @@ public final class RegistryOperations implements ControlMethods {
 
     public void logout(String registry) {
         store.update(tx -> {
-            Secret login = tx.secrets()
-                    .named(RegistryLogins.secretName(registry))
-                    .orElseThrow(() -> SkepException.user(
-                            ErrorCodes.NOT_FOUND,
-                            "the swarm is not logged in to "
-                                    + (registry.equals(RegistryLogins.DEFAULT)
-                                            ? "the default registry"
-                                            : ErrorValues.sanitize(registry)),
-                            registry.equals(RegistryLogins.DEFAULT) ? "\"exit\" leaves the shell" : ""));
-            tx.delete(Kind.SECRET, login.getId());
+            List<Secret> logins = RegistryAuthInjector.findLogins(registry, tx).toList();
+            if (logins.isEmpty()) {
+                boolean isDefault = registry.equals(RegistryLogins.DEFAULT);
+                throw SkepException.user(
+                        ErrorCodes.NOT_FOUND,
+                        "the swarm is not logged in to "
+                                + (isDefault ? "the default registry" : ErrorValues.sanitize(registry)),
+                        isDefault ? "\"exit\" leaves the shell" : "");
+            }
+            logins.forEach(login -> tx.delete(Kind.SECRET, login.getId()));
             return null;
         });
     }

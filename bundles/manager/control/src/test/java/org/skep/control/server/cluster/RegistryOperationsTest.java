@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.RegistryCredentials;
@@ -20,6 +22,8 @@ import org.skep.api.runtime.TaskDescription;
 import org.skep.control.server.ManagerFixture;
 import org.skep.protocol.RegistryLogins;
 import org.skep.protocol.Secret;
+import org.skep.protocol.TaskSpec;
+import org.skep.store.RegistryAuthInjector;
 
 /** Tests how registry credentials are stored and used. */
 class RegistryOperationsTest {
@@ -65,6 +69,34 @@ class RegistryOperationsTest {
         images.resolve("example.com/web:1", false);
         images.resolve("other.com/web:1", true);
         assertThat(queries).containsExactly(Base64.getUrlEncoder().encodeToString("{\"a\":1}".getBytes()), "", "");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"default", "docker.io", "index.docker.io"})
+    void allNamesOfDockerHubShareTheNewestLogin(String name) {
+        ImageOperations images = new ImageOperations(manager.access);
+        images.bindRuntime(new Runtime());
+        registries.login("docker.io", "old");
+        registries.login(name, "new");
+
+        for (String image : List.of("acme/app", "docker.io/acme/app", "index.docker.io/acme/app")) {
+            images.resolve(image, true);
+            queries.add(pullHeader(name, image));
+        }
+        assertThat(queries).containsOnly(Base64.getUrlEncoder().encodeToString("new".getBytes()));
+        assertThat(pullHeader(name, "example.com/acme/app")).isEmpty();
+        assertThat(pullHeader("", "acme/app")).isEmpty();
+
+        registries.logout("default");
+        assertThat(pullHeader("docker.io", "docker.io/acme/app")).isEmpty();
+    }
+
+    private String pullHeader(String registry, String image) {
+        TaskSpec.Builder task = TaskSpec.newBuilder();
+        task.getContainerBuilder().setImage(image).getPullOptionsBuilder().setRegistry(registry);
+        return RegistryAuthInjector.pullRequest(task.build(), manager.store.view())
+                .getImagePull()
+                .getRegistryAuth();
     }
 
     @Test
