@@ -92,7 +92,10 @@ record FollowedTag(ServiceInfo service, Duration interval, TagState state) {
 
     /** Returns zero if a check is due. */
     Duration untilCheck(Instant now) {
-        Duration wait = state.error().isEmpty() || interval.compareTo(MAX_RETRY_DELAY) < 0 ? interval : MAX_RETRY_DELAY;
+        // More queries would also use up the limit for the node's pulls.
+        boolean rateLimited = state.error().matches("(?i).*too ?many ?requests.*");
+        boolean retriesSooner = !state.error().isEmpty() && interval.compareTo(MAX_RETRY_DELAY) > 0;
+        Duration wait = rateLimited || retriesSooner ? MAX_RETRY_DELAY : interval;
         Duration remaining = Duration.between(now, state.checkedAt().plus(wait));
         return remaining.isNegative() || now.isBefore(state.checkedAt()) ? Duration.ZERO : remaining;
     }

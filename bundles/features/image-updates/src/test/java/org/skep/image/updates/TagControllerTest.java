@@ -153,6 +153,16 @@ class TagControllerTest {
     }
 
     @Test
+    void waitsAnHourAfterARateLimit() {
+        published = "";
+        swarm.deploy(following("web", FIRST).option(FollowedTag.CHECK, "5m"));
+
+        swarm.advance(Duration.ofMinutes(61));
+
+        assertThat(queries).isEqualTo(2);
+    }
+
+    @Test
     void refusesInvalidOptions() {
         Map.of(
                         following("web", FIRST).option(FollowedTag.CHECK, "1m"), "less than 5m",

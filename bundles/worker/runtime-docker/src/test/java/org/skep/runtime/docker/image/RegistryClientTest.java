@@ -7,12 +7,15 @@ import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
@@ -116,6 +119,26 @@ class RegistryClientTest {
             assertThatThrownBy(() -> runtime.verify(login(registry, "mistyped")))
                     .isInstanceOf(SkepException.class)
                     .hasMessage("the registry refuses the login: wrong user name or password");
+        }
+    }
+
+    @Test
+    void resolvesPrivateImageWithTheLoginOfTheHost(@TempDir Path home) throws Exception {
+        String realHome = System.setProperty("user.home", home.toString());
+        EngineClient loggedIn = LocalEngine.client();
+        try (StubRegistry registry = new StubRegistry("anna:secret")) {
+            String login = Base64.getEncoder().encodeToString("anna:secret".getBytes(StandardCharsets.UTF_8));
+            Files.writeString(
+                    Files.createDirectory(home.resolve(".docker")).resolve("config.json"),
+                    "{\"auths\": {\"%s\": {\"auth\": \"%s\"}}}".formatted(registry.host(), login));
+
+            ResolvedImage resolved =
+                    new RegistryClient(new EngineGateway(loggedIn, LocalEngine.ADDRESS)).resolve(registry.image(), "");
+
+            assertThat(resolved.reference()).endsWith(registry.digest());
+        } finally {
+            System.setProperty("user.home", realHome);
+            loggedIn.deactivate();
         }
     }
 
