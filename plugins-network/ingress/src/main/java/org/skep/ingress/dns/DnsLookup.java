@@ -3,6 +3,7 @@ package org.skep.ingress.dns;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,7 @@ final class DnsLookup {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int MAX_ALIASES = 8;
+    private static final String UNUSED_LABEL = "_skep-wildcard";
 
     private final Resolver resolver;
     private final int nameServerPort;
@@ -57,7 +59,7 @@ final class DnsLookup {
         Name name = Name.fromString(challengeName, Name.root);
         for (int aliases = 0; ; aliases++) {
             List<CNAMERecord> found = query(resolver, name, Type.CNAME, CNAMERecord.class);
-            if (found.isEmpty()) {
+            if (found.isEmpty() || aliases == 0 && isWildcardOfOwnZone(found.get(0), zone)) {
                 break;
             }
             if (aliases == MAX_ALIASES) {
@@ -70,6 +72,19 @@ final class DnsLookup {
             throw new IOException(name + " is not in the zone " + apex + " of the setting dns-zone");
         }
         return new DnsProvider.TxtRecord(apex.toString(), name.toString(), value);
+    }
+
+    /**
+     * A wildcard CNAME record, such as for a load balancer, also answers for the challenge's name until the TXT record
+     * exists. Such a record is a delegation only if the name is outside the zone that an admin has set.
+     */
+    private boolean isWildcardOfOwnZone(CNAMERecord alias, String zone) throws IOException {
+        if (!zone.isEmpty() && !alias.getName().subdomain(Name.fromString(zone, Name.root))) {
+            return false;
+        }
+        Name sibling = Name.fromString(UNUSED_LABEL, new Name(alias.getName(), 1));
+        return query(resolver, sibling, Type.CNAME, CNAMERecord.class).stream()
+                .anyMatch(other -> other.getTarget().equals(alias.getTarget()));
     }
 
     private Name findZone(Name name) throws IOException {
@@ -102,10 +117,11 @@ final class DnsLookup {
         List<InetAddress> addresses = query(resolver, server, Type.A, ARecord.class).stream()
                 .map(ARecord::getAddress)
                 .toList();
-        if (addresses.isEmpty()) {
-            addresses = query(resolver, server, Type.AAAA, AAAARecord.class).stream()
+        if (addresses.stream().noneMatch(this::hasRoute)) {
+            List<InetAddress> ipv6 = query(resolver, server, Type.AAAA, AAAARecord.class).stream()
                     .map(AAAARecord::getAddress)
                     .toList();
+            addresses = ipv6.isEmpty() ? addresses : ipv6;
         }
         for (InetAddress address : addresses) {
             Resolver direct = server(new InetSocketAddress(address, nameServerPort));
@@ -115,6 +131,16 @@ final class DnsLookup {
             }
         }
         return !addresses.isEmpty();
+    }
+
+    /** An IPv6-only host has no route to IPv4 addresses. Connecting a UDP socket sends no packet. */
+    private boolean hasRoute(InetAddress address) {
+        try (DatagramChannel channel = DatagramChannel.open()) {
+            channel.connect(new InetSocketAddress(address, nameServerPort));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Returns only the records of the name itself, not those of an alias. */

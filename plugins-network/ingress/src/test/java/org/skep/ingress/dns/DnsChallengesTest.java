@@ -104,12 +104,13 @@ class DnsChallengesTest {
                 server.receive(packet);
                 Message message = new Message(Arrays.copyOf(packet.getData(), packet.getLength()));
                 message.getHeader().setFlag(Flags.QR);
+                Name name = message.getQuestion().getName();
+                Name owner = served.stream().anyMatch(record -> record.getName().equals(name)) ? name : name.wild(1);
                 served.stream()
-                        .filter(record ->
-                                record.getName().equals(message.getQuestion().getName()))
+                        .filter(record -> record.getName().equals(owner))
                         .filter(record ->
                                 record.getType() == message.getQuestion().getType())
-                        .forEach(record -> message.addRecord(record, Section.ANSWER));
+                        .forEach(record -> message.addRecord(record.withName(name), Section.ANSWER));
                 packet.setData(message.toWire());
                 server.send(packet);
             }
@@ -134,6 +135,29 @@ class DnsChallengesTest {
 
         serve(RECORD.name(), Type.TXT, RECORD.value());
         assertThat(List.of(publish(), publish())).containsExactly(false, true);
+    }
+
+    @Test
+    void wildcardAliasIsADelegationOnlyIfTheZoneSettingSaysSo() throws Exception {
+        serve("b.test.", Type.SOA, "ns.acme.test. admin.acme.test. 1 1 1 1 1");
+        serve("*.b.test.", Type.CNAME, "a.acme.test.");
+
+        challenges.publish(swarm.swarm(), "*.b.test", "first", "value");
+        assertThat(added).containsExactly(new DnsProvider.TxtRecord("b.test.", "_acme-challenge.b.test.", "value"));
+
+        added.clear();
+        swarm.set(IngressSettings.DNS_ZONE, "acme.test");
+        challenges.publish(swarm.swarm(), "*.b.test", "second", "value");
+        assertThat(added).containsExactly(RECORD);
+    }
+
+    @Test
+    void followsADelegationBesideAWildcardAlias() throws Exception {
+        serve("*.a.test.", Type.CNAME, "balancer.test.");
+
+        publish();
+
+        assertThat(added).containsExactly(RECORD);
     }
 
     @Test

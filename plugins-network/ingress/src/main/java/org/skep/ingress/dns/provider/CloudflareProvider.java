@@ -17,6 +17,8 @@ import org.skep.api.swarm.SecretValue;
 public final class CloudflareProvider implements DnsProvider {
 
     private static final int TTL_SECONDS = 120;
+    private static final String DNS_TOKEN = "CF_DNS_API_TOKEN";
+    private static final String ZONE_TOKEN = "CF_ZONE_API_TOKEN";
 
     @Override
     public String name() {
@@ -25,8 +27,8 @@ public final class CloudflareProvider implements DnsProvider {
 
     @Override
     public void add(TxtRecord record, Map<String, String> options) throws IOException {
-        JsonEndpoint api = api(new ProviderOptions(options));
-        String records = recordsPath(api, record);
+        JsonEndpoint api = api(new ProviderOptions(options), DNS_TOKEN);
+        String records = recordsPath(new ProviderOptions(options), record);
         if (find(api, records, record).isEmpty()) {
             JSONBuilder body = new JSONBuilder()
                     .put("type", "TXT")
@@ -39,20 +41,21 @@ public final class CloudflareProvider implements DnsProvider {
 
     @Override
     public void remove(TxtRecord record, Map<String, String> options) throws IOException {
-        JsonEndpoint api = api(new ProviderOptions(options));
-        String records = recordsPath(api, record);
+        JsonEndpoint api = api(new ProviderOptions(options), DNS_TOKEN);
+        String records = recordsPath(new ProviderOptions(options), record);
         for (String id : find(api, records, record)) {
             api.send("DELETE", records + "/" + encode(id), "");
         }
     }
 
-    private static JsonEndpoint api(ProviderOptions options) throws IOException {
+    private static JsonEndpoint api(ProviderOptions options, String tokenOption) throws IOException {
         return new JsonEndpoint(
                 options.find("CLOUDFLARE_BASE_URL").orElse("https://api.cloudflare.com/client/v4"),
-                new SecretValue("Bearer " + options.require("CF_DNS_API_TOKEN")));
+                new SecretValue("Bearer " + options.require(tokenOption)));
     }
 
-    private static String recordsPath(JsonEndpoint api, TxtRecord record) throws IOException {
+    private static String recordsPath(ProviderOptions options, TxtRecord record) throws IOException {
+        JsonEndpoint api = api(options, options.find(ZONE_TOKEN).isPresent() ? ZONE_TOKEN : DNS_TOKEN);
         JSON zone = list(api, "/zones?name=" + encode(withoutDot(record.zone())))
                 .findFirst()
                 .orElseThrow(() -> new IOException("the token has no access to the zone " + record.zone()));

@@ -29,6 +29,9 @@ public final class HttpRequestProvider implements DnsProvider {
     }
 
     private static void post(String path, TxtRecord record, ProviderOptions options) throws IOException {
+        if (options.find("HTTPREQ_MODE").filter("RAW"::equals).isPresent()) {
+            throw new IOException("HTTPREQ_MODE=RAW is not supported; use the server's default mode");
+        }
         String authorization = options.find("HTTPREQ_USERNAME")
                 .map(user -> user + ":" + options.find("HTTPREQ_PASSWORD").orElse(""))
                 .map(login -> "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)))

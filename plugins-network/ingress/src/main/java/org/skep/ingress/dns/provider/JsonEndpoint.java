@@ -14,7 +14,7 @@ import org.skep.api.swarm.SecretValue;
  */
 record JsonEndpoint(String baseUrl, SecretValue authorization) {
 
-    private static final int TIMEOUT_MILLIS = 8_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
     /** @param body empty for none */

@@ -3,8 +3,9 @@ package org.skep.ingress.dns.provider;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The options of a provider. The names are the same as in lego and Traefik. */
+/** The options of a provider. The names, and their synonyms, come from lego and Traefik. */
 record ProviderOptions(Map<String, String> values) {
 
     String require(String name) throws IOException {
@@ -12,7 +13,11 @@ record ProviderOptions(Map<String, String> values) {
     }
 
     Optional<String> find(String name) {
-        return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
+        String synonym = name.replaceFirst("^RFC2136_", "DNSUPDATE_").replaceFirst("^CF_", "CLOUDFLARE_");
+        return Stream.of(name, synonym)
+                .map(key -> values.getOrDefault(key, ""))
+                .filter(value -> !value.isEmpty())
+                .findFirst();
     }
 
     @Override

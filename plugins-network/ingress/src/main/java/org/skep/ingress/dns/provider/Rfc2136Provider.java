@@ -56,7 +56,7 @@ public final class Rfc2136Provider implements DnsProvider {
         Message response = resolver.send(update);
         if (response.getRcode() != Rcode.NOERROR) {
             throw new IOException("the name server responded with " + Rcode.string(response.getRcode())
-                    + "; check the TSIG key, and its permissions for the zone");
+                    + "; check the TSIG key, its algorithm (hmac-sha256 by default), and its permissions for the zone");
         }
         if (!response.isVerified()) {
             throw new IOException("the response of the name server has no valid signature");

@@ -80,6 +80,30 @@ class HttpProvidersTest {
     }
 
     @Test
+    void cloudflareAcceptsTheLongNamesAndASeparateTokenForZones() {
+        Map<String, String> options = Map.of(
+                "CLOUDFLARE_BASE_URL", url, "CLOUDFLARE_DNS_API_TOKEN", "wrong", "CLOUDFLARE_ZONE_API_TOKEN", "token");
+        responses.put("GET /zones?name=a.test", "{\"result\": []}");
+
+        assertThatThrownBy(() -> new CloudflareProvider().add(RECORD, options))
+                .hasMessage("the token has no access to the zone a.test.");
+    }
+
+    @Test
+    void rfc2136AcceptsTheNamesOfLego5() {
+        assertThat(new ProviderOptions(Map.of("DNSUPDATE_TSIG_KEY", "acme")).find("RFC2136_TSIG_KEY"))
+                .contains("acme");
+    }
+
+    @Test
+    void httpreqRefusesTheRawMode() {
+        Map<String, String> options = Map.of("HTTPREQ_ENDPOINT", url, "HTTPREQ_MODE", "RAW");
+
+        assertThatThrownBy(() -> new HttpRequestProvider().add(RECORD, options))
+                .hasMessageContaining("HTTPREQ_MODE=RAW is not supported");
+    }
+
+    @Test
     void httpreqPresentsAndCleansUp() throws IOException {
         Map<String, String> options =
                 Map.of("HTTPREQ_ENDPOINT", url + "/", "HTTPREQ_USERNAME", "a", "HTTPREQ_PASSWORD", "b");
