@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -264,9 +265,13 @@ class SyncControllerTest {
     }
 
     private int webhook(String stack, String header, String value) throws Exception {
+        return webhook(stack, Map.of(header, value));
+    }
+
+    private int webhook(String stack, Map<String, String> headers) throws Exception {
         InputStream body = new ByteArrayInputStream("what do ya want for nothing?".getBytes(StandardCharsets.UTF_8));
         int status = new GitWebhook(swarm.swarm())
-                .handle(new WebhookHandler.Request(stack, Map.of(header, value), body))
+                .handle(new WebhookHandler.Request(stack, headers, body))
                 .status();
         swarm.settle();
         return status;
@@ -292,7 +297,21 @@ class SyncControllerTest {
         assertThat(webhook(STACK, "x-gitea-signature", signature)).isEqualTo(202);
         assertThat(webhook(STACK, "x-forgejo-signature", signature)).isEqualTo(202);
         assertThat(webhook(STACK, "x-gitlab-token", "Jefe")).isEqualTo(202);
-        assertThat(git.checks).isEqualTo(4);
+        assertThat(webhook(STACK, "x-hub-signature", "sha256=" + signature)).isEqualTo(202);
+        assertThat(git.checks).isEqualTo(5);
+    }
+
+    @Test
+    void acceptsASigningTokenOfGitLab() throws Exception {
+        swarm.setSecret("hook", "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=");
+        git.add(Map.of("--git-webhook-secret", "hook"));
+        // Computed with "openssl dgst -sha256 -hmac".
+        String signatures = "v1,old v1,L7lD2+ipyw3rPlAakqQMfetOuSuz6y97BLONwpw8nVQ=";
+        Function<String, Map<String, String>> headers =
+                id -> Map.of("webhook-id", id, "webhook-timestamp", "1700000000", "webhook-signature", signatures);
+
+        assertThat(webhook(STACK, headers.apply("id"))).isEqualTo(202);
+        assertThat(webhook(STACK, headers.apply("other"))).isEqualTo(403);
     }
 
     @Test

@@ -23,7 +23,6 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
-import org.eclipse.jgit.transport.CredentialsProvider;
 import org.eclipse.jgit.transport.Transport;
 import org.eclipse.jgit.transport.TransportHttp;
 import org.eclipse.jgit.transport.UsernamePasswordCredentialsProvider;
@@ -58,7 +57,14 @@ final class HttpsConnector implements Connector, HttpConnectionFactory {
     public void configure(Transport transport) throws IOException {
         socketFactory = new InterruptibleSockets(tlsSockets());
         ((TransportHttp) transport).setHttpConnectionFactory(this);
-        remote.credentialText().ifPresent(text -> transport.setCredentialsProvider(credentials(text)));
+        remote.credentialText().ifPresent(text -> {
+            String[] login = text.contains(":") ? text.split(":", 2) : new String[] {DEFAULT_USER, text};
+            transport.setCredentialsProvider(new UsernamePasswordCredentialsProvider(login[0], login[1]));
+            // Azure DevOps does not ask for a token with status 401.
+            if (!login[0].isEmpty() && !login[1].isEmpty()) {
+                ((TransportHttp) transport).setPreemptiveBasicAuthentication(login[0], login[1]);
+            }
+        });
     }
 
     private SSLSocketFactory tlsSockets() throws IOException {
@@ -85,11 +91,6 @@ final class HttpsConnector implements Connector, HttpConnectionFactory {
         } catch (GeneralSecurityException e) {
             throw new IOException("the secret of --git-ca-secret does not contain certificates in PEM format");
         }
-    }
-
-    private static CredentialsProvider credentials(String text) {
-        String[] parts = text.contains(":") ? text.split(":", 2) : new String[] {DEFAULT_USER, text};
-        return new UsernamePasswordCredentialsProvider(parts[0], parts[1]);
     }
 
     @Override

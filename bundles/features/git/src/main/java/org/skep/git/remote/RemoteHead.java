@@ -167,7 +167,8 @@ final class RemoteHead implements Repositories.Head {
                         remote.describeMalformedToken()
                                 .map(form -> "the secret of --git-secret " + form
                                         + "; store only TOKEN or USER:TOKEN, in UTF-8")
-                                .orElse("name a secret with a valid token in --git-secret"))
+                                .orElse(
+                                        "name a secret with a valid token in --git-secret; some servers, such as Bitbucket, require USER:TOKEN"))
                 : failed(message, "");
     }
 

@@ -207,6 +207,13 @@ class JGitRepositoriesTest {
     }
 
     @Test
+    void sendsTheTokenWithTheFirstRequest() throws Exception {
+        https.stopAskingForTheToken();
+
+        assertThat(extract(over("https", "")).resolve("compose.yaml")).hasContent("one");
+    }
+
+    @Test
     void hintsSayWhatToWrite() throws IOException {
         String token = GitHttpsServer.TOKEN;
         Map.of(

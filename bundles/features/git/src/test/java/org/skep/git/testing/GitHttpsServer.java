@@ -32,6 +32,7 @@ public final class GitHttpsServer implements AutoCloseable {
     private final HttpsServer server;
     private final List<String> authorizations = new CopyOnWriteArrayList<>();
     private volatile String redirect = "";
+    private volatile boolean challenges = true;
 
     /** @param keys an existing directory for the server's key */
     public GitHttpsServer(GitRepository repository, Path keys) throws IOException, GeneralSecurityException {
@@ -75,6 +76,11 @@ public final class GitHttpsServer implements AutoCloseable {
         redirect = url;
     }
 
+    /** Sends clients without the token to a sign-in page, as Azure DevOps does. */
+    public void stopAskingForTheToken() {
+        challenges = false;
+    }
+
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             Optional<String> authorization =
@@ -85,7 +91,10 @@ public final class GitHttpsServer implements AutoCloseable {
                             Base64.getDecoder().decode(header.replace("Basic ", "")), StandardCharsets.UTF_8))
                     .filter(credentials -> credentials.endsWith(":" + TOKEN))
                     .isPresent();
-            if (!authorized) {
+            if (!authorized && !challenges) {
+                exchange.getResponseHeaders().add("Location", "/_signin");
+                exchange.sendResponseHeaders(302, -1);
+            } else if (!authorized) {
                 exchange.getResponseHeaders().add("WWW-Authenticate", "Basic realm=git");
                 exchange.sendResponseHeaders(401, -1);
             } else if (!redirect.isEmpty()) {
