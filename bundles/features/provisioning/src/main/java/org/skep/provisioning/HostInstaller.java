@@ -41,6 +41,7 @@ record HostInstaller(
         }
         if (installDependencies) {
             host.run("haproxy").lines().forEach(warnings);
+            host.run("tools").lines().forEach(warnings);
         }
         return host.run(RemoteHost.input(joinCommand + "\n"), "join", runtime, clusterId);
     }

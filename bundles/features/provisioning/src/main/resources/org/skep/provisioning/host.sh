@@ -169,6 +169,21 @@ haproxy) # prints a warning instead of failing if no version is suitable, becaus
     is_supported_haproxy "$version" ||
         echo "the host cannot serve HTTP routes: install HAProxy 2.6 or later, except 3.1.0, manually (available version: ${version:-none})"
     ;;
+tools) # installs the programs that the Debian package recommends; prints warnings, because a node can run without them
+    for entry in ip:iproute2 nft:nftables iptables:iptables conntrack:conntrack modprobe:kmod rsync:rsync restic:restic; do
+        ! command -v "${entry%:*}" >/dev/null || continue
+        if command -v apt-get >/dev/null; then
+            [ -n "${updated-}" ] || (apt update) 2>/dev/null || true
+            updated=true
+            ! (apt install -y --no-remove "${entry#*:}") 2>/dev/null || continue
+        fi
+        echo "the host lacks ${entry%:*}: install the package ${entry#*:} manually"
+    done
+    version=$(restic version 2>/dev/null | sed -n 's/^restic \([0-9.]*\).*/\1/p')
+    case $version in
+    0.[0-9].* | 0.1[0-3].*) echo "the host cannot make backups: install restic 0.14 or later manually (installed version: $version)" ;;
+    esac
+    ;;
 unpack) # reads the distribution as a tar archive from standard input
     acquire_lock
     ! from_package || fail "the host has another version of Skep from a package: upgrade it with apt"

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,8 +39,16 @@ class HostScriptTest {
     }
 
     private String installHaproxy() throws IOException, InterruptedException {
-        ProcessBuilder builder =
-                new ProcessBuilder("/bin/sh", "-c", HostScript.text(), "skep", "haproxy").redirectErrorStream(true);
+        return run(HostScript.text(), "haproxy");
+    }
+
+    /** Hides the programs of this machine. */
+    private String installTools() throws IOException, InterruptedException {
+        return run(HostScript.text().replace("\nstep=$1", "\nPATH='" + directory + "'\nstep=$1"), "tools");
+    }
+
+    private String run(String script, String step) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", script, "skep", step).redirectErrorStream(true);
         builder.environment().put("PATH", directory.toString());
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -63,6 +72,31 @@ class HostScriptTest {
 
         assertThat(installHaproxy()).contains("HAProxy 2.6 or later", "available version: " + version + ")");
         assertThat(Files.readString(aptCalls)).doesNotContain("install");
+    }
+
+    @Test
+    void installsOnlyTheMissingTools() throws Exception {
+        for (String present : List.of("ip", "nft", "iptables", "modprobe")) {
+            program(present, "");
+        }
+
+        assertThat(installTools()).isEmpty();
+        assertThat(Files.readAllLines(aptCalls))
+                .containsExactly(
+                        "-q update",
+                        "-q install -y --no-remove conntrack",
+                        "-q install -y --no-remove rsync",
+                        "-q install -y --no-remove restic");
+    }
+
+    @Test
+    void warnsAboutToolsThatCannotBeInstalledOrAreTooOld() throws Exception {
+        program("apt-get", "exit 100");
+        program("restic", "echo 'restic 0.12.1 compiled with go1.18.1 on linux/amd64'");
+
+        assertThat(installTools())
+                .contains("the host lacks nft: install the package nftables manually")
+                .contains("install restic 0.14 or later manually (installed version: 0.12.1)");
     }
 
     @Test

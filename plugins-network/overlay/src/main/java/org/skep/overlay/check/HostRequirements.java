@@ -56,7 +56,7 @@ final class HostRequirements {
                 unmet.add(
                         host.findProgram("modprobe").isEmpty()
                                 ? "modprobe is missing (package kmod), and the module br_netfilter is not loaded"
-                                : "the kernel has no module br_netfilter");
+                                : "the kernel has no module br_netfilter (package kernel-modules-extra on Red Hat systems)");
             }
             unmet.addAll(checkNftables(host));
             unmet.addAll(checkVxlan(host, port));

@@ -42,7 +42,7 @@ class HostRequirementsTest {
         machine.failingCommands.add("link add svtrial");
         assertThat(missing(OptionalInt.empty()))
                 .containsExactly(
-                        "the kernel has no module br_netfilter",
+                        "the kernel has no module br_netfilter (package kernel-modules-extra on Red Hat systems)",
                         "the kernel cannot create a VXLAN interface (ip: not permitted)");
     }
 
