@@ -78,6 +78,7 @@ public final class DataPlane {
     private ContainerAddresses containers = ContainerAddresses.NONE;
     private int nameServerPort = DnsServerBinding.PORT;
     private Optional<String> neighborLimitWarning = Optional.empty();
+    private List<String> addressWarnings = List.of();
 
     public DataPlane(HostSystem host, BridgeNetworks bridges, PortReservations ports, WireGuard wireGuard) {
         this.host = host;
@@ -151,6 +152,7 @@ public final class DataPlane {
                         wireGuard.warnings().stream(),
                         ipv6.warnings().stream(),
                         firewall.warnings().stream(),
+                        addressWarnings.stream(),
                         neighborLimitWarning.stream())
                 .flatMap(lines -> lines)
                 .toList();
@@ -476,6 +478,7 @@ public final class DataPlane {
         }
         DataPlaneConfig config =
                 DataPlaneConfig.of(map, overlays.values(), reserved, host.nameServers(), nameServerPort, containers);
+        addressWarnings = config.addressWarnings();
         Collection<ServiceRules> serviceRules = serviceRulesCache.update(map, config);
         links.write(config, serviceRules);
         if (overlays.isEmpty()) {

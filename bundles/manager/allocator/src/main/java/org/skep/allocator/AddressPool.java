@@ -19,6 +19,12 @@ import org.skep.protocol.Cluster;
 record AddressPool(List<Cidr> ranges, int subnetPrefixLength) {
 
     private static final Cidr DEFAULT_RANGE = Cidr.parse("10.0.0.0/8").orElseThrow();
+    /**
+     * Providers use the start and the upper half of the default range for private networks, and a host often has no
+     * route that shows the whole private network. Other networks follow the ingress network.
+     */
+    private static final Cidr PREFERRED_INGRESS = Cidr.parse("10.60.0.0/16").orElseThrow();
+
     private static final int DEFAULT_PREFIX = 24;
 
     /** The first eight bits of a unique local IPv6 address. */
@@ -64,11 +70,10 @@ record AddressPool(List<Cidr> ranges, int subnetPrefixLength) {
             boolean ingress, int minAddresses, Collection<Cidr> taken, Optional<Cidr> lastAllocated) {
         if (ingress) {
             for (Cidr range : ranges) {
-                Optional<Cidr> large = search(
-                        range,
-                        range.address(),
-                        Math.min(subnetPrefixLength, range.prefix() + INGRESS_PREFIX_INCREMENT),
-                        taken);
+                int prefixLength = Math.min(subnetPrefixLength, range.prefix() + INGRESS_PREFIX_INCREMENT);
+                Cidr start = range.equals(DEFAULT_RANGE) ? PREFERRED_INGRESS : range;
+                Optional<Cidr> large = search(range, start.address(), prefixLength, taken)
+                        .or(() -> search(range, range.address(), prefixLength, taken));
                 if (large.isPresent()) {
                     return large;
                 }

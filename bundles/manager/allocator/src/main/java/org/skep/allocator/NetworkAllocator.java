@@ -19,6 +19,7 @@ import org.skep.protocol.IPAMConfig.AddressFamily;
 import org.skep.protocol.IPAMOptions;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
+import org.skep.protocol.Node;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 
@@ -135,9 +136,7 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
         AddressPool pool = AddressPool.of(view.cluster().orElse(Cluster.getDefaultInstance()));
         Set<Cidr> taken = Stream.concat(
                         view.networks().all().stream().flatMap(NetworkAllocator::subnets),
-                        view.nodes().all().stream()
-                                .flatMap(node -> node.getDescription().getNetworking().getSubnetsList().stream())
-                                .flatMap(text -> Cidr.parse(text).stream()))
+                        view.nodes().all().stream().flatMap(NetworkAllocator::hostRanges))
                 .collect(Collectors.toSet());
         int minAddresses = network.getSpec().getAttachable()
                 ? AttachableNetwork.addresses(view.nodes().size())
@@ -147,6 +146,14 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
                         + ": other networks and the nodes' own subnets use all of " + pool));
         lastSubnet = Optional.of(subnet);
         return subnet;
+    }
+
+    /** The first node's address is known before the node reports its routes. */
+    private static Stream<Cidr> hostRanges(Node node) {
+        return Stream.concat(
+                Cidr.parseAddress(node.getStatus().getAddr()).stream(),
+                node.getDescription().getNetworking().getSubnetsList().stream()
+                        .flatMap(text -> Cidr.parse(text).stream()));
     }
 
     private static Stream<Cidr> subnets(Network network) {

@@ -138,7 +138,21 @@ class AddressAllocationTest {
         void allocatesLargeIngressSubnet() {
             swarm.network("ingress", spec -> spec.setIngress(true));
 
-            assertThat(swarm.subnet("ingress")).isEqualTo("10.0.0.0/16");
+            swarm.network("front", spec -> {});
+
+            assertThat(swarm.subnet("ingress")).isEqualTo("10.60.0.0/16");
+            assertThat(swarm.subnet("front")).isEqualTo("10.61.0.0/24");
+        }
+
+        @Test
+        void avoidsTheAddressOfANodeThatHasNotReportedItsRoutes() {
+            Node.Builder node = node("node1").toBuilder();
+            node.getStatusBuilder().setAddr("10.60.5.2");
+            swarm.write(node.build());
+
+            swarm.network("ingress", spec -> spec.setIngress(true));
+
+            assertThat(swarm.subnet("ingress")).isEqualTo("10.61.0.0/16");
         }
 
         @Test

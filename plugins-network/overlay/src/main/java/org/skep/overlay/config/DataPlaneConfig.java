@@ -1,5 +1,6 @@
 package org.skep.overlay.config;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -54,6 +55,27 @@ public record DataPlaneConfig(
 
     public Optional<OverlayNetwork> ingress() {
         return overlays.stream().filter(OverlayNetwork::ingress).findFirst();
+    }
+
+    /** Describes the addresses of hosts with which overlay networks cannot work. */
+    public List<String> addressWarnings() {
+        List<String> warnings = new ArrayList<>();
+        for (Host host : hosts.values()) {
+            Optional<Cidr> address = Cidr.parseIpv4(host.dataAddress());
+            if (address.isEmpty() && !host.dataAddress().isEmpty()) {
+                warnings.add("overlay networks do not reach node " + host.hostname() + ": its data path address "
+                        + host.dataAddress() + " is not IPv4; join the node with an IPv4 --data-path-addr");
+            }
+            overlays.stream()
+                    .filter(overlay -> address.filter(overlay.address().network()::contains)
+                            .isPresent())
+                    .forEach(overlay -> warnings.add("the subnet "
+                            + overlay.address().network() + " of network "
+                            + (overlay.ingress() ? "ingress" : overlay.name()) + " contains the address of node "
+                            + host.hostname() + ", so tasks cannot reach the machines there; recreate the network"
+                            + " with another --subnet"));
+        }
+        return warnings;
     }
 
     public boolean isLocal(String node) {
