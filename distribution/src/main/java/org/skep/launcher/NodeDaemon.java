@@ -78,6 +78,7 @@ final class NodeDaemon implements Daemon {
                 config.version(),
                 ProcessHandle.current().pid(),
                 config);
+        ProxyVariables.apply(System.getenv(), System.getProperties()).ifPresent(LOG::warn);
         try {
             versions.onStart();
             // The shell writes this file once it is listening. Delete the file of the previous run.

@@ -112,6 +112,20 @@ class WorkersIT {
     }
 
     @Test
+    void startsTasksAfterAnUpdateOfJava() {
+        // The helper of a newer Java refuses to work for a running JVM.
+        String helper =
+                Path.of(System.getProperty("java.home"), "lib/jspawnhelper").toString();
+        worker.run("mount", "--bind", "/bin/false", helper).expectSuccess();
+        try {
+            swarm.skep("node update --availability drain " + other);
+            swarm.awaitRunning("work", REPLICAS, other);
+        } finally {
+            worker.run("umount", "--lazy", helper).expectSuccess();
+        }
+    }
+
+    @Test
     void reschedulesTasksOfFrozenDaemon() {
         worker.skepd().freeze();
         try {

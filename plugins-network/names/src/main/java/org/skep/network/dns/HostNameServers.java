@@ -1,7 +1,6 @@
 package org.skep.network.dns;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +34,6 @@ record HostNameServers(Path resolvConf) {
             LOG.debug("Cannot read {}", resolvConf, e);
         }
         // The default in resolv.conf(5) is the local host.
-        return servers.isEmpty() ? List.of(InetAddress.getLoopbackAddress().getHostAddress()) : servers;
+        return servers.isEmpty() ? List.of("127.0.0.1") : servers;
     }
 }

@@ -1,7 +1,6 @@
 package org.skep.images.internal;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
@@ -40,6 +39,9 @@ import org.skep.rpc.Connections;
         immediate = true,
         reference = @Reference(name = "server", service = HttpServer.class))
 public final class NodeRegistry implements SwarmRegistry {
+
+    /** Not the loopback address of Java, which is ::1 on an IPv6-only host. */
+    private static final String LOOPBACK = "127.0.0.1";
 
     /** The handler authenticates each request itself, and ignores the caller of the connection. */
     private static final Caller ANONYMOUS = new Caller("registry", () -> Role.VIEWER, "local");
@@ -126,13 +128,12 @@ public final class NodeRegistry implements SwarmRegistry {
         try {
             ServerSocketChannel socket = ServerSocketChannel.open();
             try {
-                socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), SocketListener.BACKLOG);
+                socket.bind(new InetSocketAddress(LOOPBACK, 0), SocketListener.BACKLOG);
             } catch (IOException e) {
                 socket.close();
                 throw e;
             }
-            String host = InetAddress.getLoopbackAddress().getHostAddress();
-            address = new Endpoint(host, socket.socket().getLocalPort()).toString();
+            address = new Endpoint(LOOPBACK, socket.socket().getLocalPort()).toString();
             listener = Optional.of(new SocketListener("skep-registry", socket, channel -> {
                 channel.socket().setTcpNoDelay(true);
                 server.serve(new SocketConnection(channel), ANONYMOUS, handler);

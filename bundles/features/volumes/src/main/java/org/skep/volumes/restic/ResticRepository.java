@@ -399,7 +399,7 @@ public final class ResticRepository {
         // If skepd is killed, the next progress message ends restic with SIGPIPE.
         environment.put("RESTIC_PROGRESS_FPS", "2");
         try {
-            return builder.start();
+            return withoutOomProtection(builder.start());
         } catch (IOException e) {
             throw SkepException.resource(
                     "RESTIC_MISSING",
@@ -407,6 +407,19 @@ public final class ResticRepository {
                     "install restic on that node, for example with \"apt-get install restic\"",
                     e);
         }
+    }
+
+    /** restic can need much memory, and must not inherit the daemon's protection from the OOM killer. */
+    private static Process withoutOomProtection(Process process) {
+        Path score = Path.of("/proc", Long.toString(process.pid()), "oom_score_adj");
+        try {
+            if (Files.readString(score).startsWith("-")) {
+                Files.writeString(score, "0");
+            }
+        } catch (IOException e) {
+            // The process has already exited.
+        }
+        return process;
     }
 
     /** restic 0.14 reads the login of a REST server only from the URL. */

@@ -1,6 +1,5 @@
 package org.skep.api.node;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +65,7 @@ public record NodeConfig(
                 labels,
                 logLevel,
                 List.of(),
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), UI_PORT),
+                new InetSocketAddress("127.0.0.1", UI_PORT),
                 ApiDoors.NONE,
                 Optional.empty());
     }

@@ -35,6 +35,10 @@ sub become_task {
     if ($spec{oom}) {
         open(my $score, '>', '/proc/self/oom_score_adj') or return "cannot set --oom-score-adj: $!";
         syswrite($score, $spec{oom}) or return "cannot set --oom-score-adj to $spec{oom}: $!";
+    } elsif (open(my $inherited, '+<', '/proc/self/oom_score_adj')) {
+        # A task must not inherit the daemon's protection from the OOM killer.
+        sysread($inherited, my $value, 16);
+        syswrite($inherited, 0) if $value < 0;
     }
     # Read secrets before dropping privileges. The task's user may own their directory, so do not follow links.
     for my $variable (@{ $spec{envfile} }) {

@@ -1,5 +1,8 @@
 package org.skep.runtime.docker.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.DockerClientDelegate;
 import com.github.dockerjava.api.model.AuthConfig;
@@ -74,6 +77,22 @@ public final class EngineClient extends DockerClientDelegate {
                 .build()
                 .getAuthConfigurations()
                 .getConfigs();
+    }
+
+    /** Returns the proxies that {@code docker build} would give to {@code RUN} steps; a missing node if none are set. */
+    public JsonNode hostProxies() {
+        String directory = dockerConfigDirectory();
+        try {
+            return directory == null
+                    ? MissingNode.getInstance()
+                    : new ObjectMapper()
+                            .readTree(Path.of(directory, "config.json").toFile())
+                            .path("proxies");
+        } catch (IOException e) {
+            // The exception may quote a login.
+            LOG.warn("Builds use no proxy, because {}/config.json cannot be read", directory);
+            return MissingNode.getInstance();
+        }
     }
 
     private DockerClient connect(RemoteApiVersion negotiated) {

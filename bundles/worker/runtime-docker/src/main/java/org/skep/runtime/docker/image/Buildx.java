@@ -1,5 +1,6 @@
 package org.skep.runtime.docker.image;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.model.AuthConfig;
@@ -30,8 +31,12 @@ import org.skep.api.node.EngineAddress;
 import org.skep.api.runtime.ImageBuild;
 import org.skep.api.text.Secrecy;
 
-/** Builds images with the engine's BuildKit, through the program {@code docker-buildx}. */
-record Buildx(Path program, EngineAddress engine) {
+/**
+ * Builds images with the engine's BuildKit, through the program {@code docker-buildx}.
+ *
+ * @param proxies the key {@code proxies} of the host's Docker configuration
+ */
+record Buildx(Path program, EngineAddress engine, JsonNode proxies) {
 
     private static final List<String> PLUGIN_DIRECTORIES = List.of(
             "/usr/local/lib/docker/cli-plugins",
@@ -93,8 +98,11 @@ record Buildx(Path program, EngineAddress engine) {
         }
     }
 
-    private static String configuration(Map<String, AuthConfig> logins) {
+    private String configuration(Map<String, AuthConfig> logins) {
         ObjectNode configuration = JsonNodeFactory.instance.objectNode();
+        if (proxies.isObject()) {
+            configuration.set("proxies", proxies);
+        }
         ObjectNode auths = configuration.putObject("auths");
         logins.forEach((registry, login) -> {
             String pair = Objects.requireNonNullElse(login.getUsername(), "<token>") + ":"

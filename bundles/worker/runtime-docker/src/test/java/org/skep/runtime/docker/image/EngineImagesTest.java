@@ -190,6 +190,23 @@ class EngineImagesTest {
 
     @Test
     @Requires(BUILDX)
+    void stepsGetTheProxiesOfTheHost(@TempDir Path home) throws Exception {
+        useBuildx();
+        Files.writeString(
+                Files.createDirectory(home.resolve(".docker")).resolve("config.json"),
+                "{\"proxies\": {\"default\": {\"httpsProxy\": \"http://proxy.test:3128\"}}}");
+        String realHome = System.setProperty("user.home", home.toString());
+        try {
+            build("", "FROM busybox\nRUN echo " + UUID.randomUUID() + " uses $HTTPS_PROXY");
+        } finally {
+            System.setProperty("user.home", realHome);
+        }
+
+        assertThat(output).anyMatch(line -> line.endsWith("uses http://proxy.test:3128"));
+    }
+
+    @Test
+    @Requires(BUILDX)
     void aSecretIsInNoLayerAndNoOutput() throws Exception {
         useBuildx();
         Files.writeString(context.resolve("token"), "hunter2\n");
