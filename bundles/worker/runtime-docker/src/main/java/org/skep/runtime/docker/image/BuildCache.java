@@ -3,6 +3,7 @@ package org.skep.runtime.docker.image;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.github.dockerjava.api.exception.ConflictException;
+import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -66,6 +67,25 @@ record BuildCache(EngineGateway engine, Optional<PulledImages> pulled, long maxB
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn("Cannot limit the build cache: {}", EngineErrors.toLine(e));
+        }
+    }
+
+    static boolean isBuilt(PulledImages.Entry image) {
+        return image.names().contains(BUILT);
+    }
+
+    /** Removes all of BuildKit's cache that no running build uses. A failure must not stop the removal of images. */
+    static void clear(EngineGateway engine) throws InterruptedException {
+        try {
+            long bytes = engine.call(
+                            client -> engine.raw().post("/build/prune?all=true", JsonNodeFactory.instance.objectNode()))
+                    .path("SpaceReclaimed")
+                    .asLong();
+            if (bytes > 0) {
+                LOG.info("Removed {} MiB of build cache, because the disk is nearly full", bytes >> 20);
+            }
+        } catch (DockerException e) {
+            LOG.warn("Cannot remove the build cache: {}", EngineErrors.toLine(e));
         }
     }
 

@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the least recently used of the {@link PulledImages} when the disk of the images is nearly full.
+ * Removes the build cache and the least recently used of the {@link PulledImages} when the disk of the images is nearly
+ * full.
  *
  * @param usedPercent measures the file system of a directory
  */
@@ -90,6 +91,11 @@ public record ImageCleaner(
 
         String root = imageDirectory.find(get("/info"));
         boolean full = usedPercent.applyAsInt(root) >= HIGH_PERCENT;
+        if (full && entries.stream().anyMatch(BuildCache::isBuilt)) {
+            // The cache comes first, because it keeps the layers of removed images.
+            BuildCache.clear(engine);
+            full = usedPercent.applyAsInt(root) > LOW_PERCENT;
+        }
         Instant now = clock.instant();
         for (PulledImages.Entry entry : entries) {
             if (kept.contains(entry.id())) {

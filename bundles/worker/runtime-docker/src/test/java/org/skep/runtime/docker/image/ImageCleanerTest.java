@@ -82,6 +82,10 @@ class ImageCleanerTest {
     }
 
     private String respond(String method, String path) {
+        if (path.endsWith("/build/prune")) {
+            removed.add("cache");
+            return "{}";
+        }
         if (path.endsWith("/images/create")) {
             pulledDigit = String.valueOf(Integer.parseInt(pulledDigit) + 1);
             return "{\"status\":\"Status: Downloaded newer image for app:latest\"}";
@@ -128,6 +132,20 @@ class ImageCleanerTest {
 
         assertThat(removed).containsExactly("2", "3");
         assertThat(pulled.list()).extracting(PulledImages.Entry::id).containsExactly(id("1"));
+    }
+
+    @Test
+    void removesTheBuildCacheFirstOnANodeThatHasBuiltImages() throws Exception {
+        pulled.add(id("1"), "(built)");
+        pull("1", 30);
+        pull("2", 10);
+        usedPercent = 84;
+        cleaner.clean();
+        assertThat(removed).isEmpty();
+
+        usedPercent = 85;
+        cleaner.clean();
+        assertThat(removed).containsExactly("cache", "1");
     }
 
     @Test
