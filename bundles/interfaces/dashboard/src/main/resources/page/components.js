@@ -51,6 +51,7 @@ export const serviceState = service =>
 
 export function nodeState(node) {
   if (node.state !== 'ready') return ['bad', capitalize(node.state)];
+  if (node.problem) return ['bad', 'Unhealthy'];
   return node.availability === 'active' ? ['good', 'Ready'] : ['idle', node.availability === 'drain' ? 'Drained' : 'Paused'];
 }
 

@@ -39,6 +39,8 @@ export function findProblems({ swarm, nodes, services }) {
   for (const node of nodes) {
     if (node.state !== 'ready') {
       problems.push({ key: node.id, node, summary: `is ${node.state}`, since: node.since, details: [node.message].filter(Boolean) });
+    } else if (node.problem) {
+      problems.push({ key: node.id, node, summary: 'cannot start tasks', details: [node.problem] });
     } else if (node.taken.length) {
       problems.push({ key: node.id, node, summary: `cannot publish port ${node.taken.join(', ')}`, details: ['another program on this node is using the port; other nodes are not affected'] });
     }

@@ -50,6 +50,7 @@ export function nodeDetail({ nodes }, [name]) {
       ['ID', h('span', { class: 'code' }, it.id)],
     ]),
     it.message && h('div', { class: 'notice bad' }, h('p', null, withRelativeTimes(it.message))),
+    it.problem && h('div', { class: 'notice bad' }, h('p', null, `The node cannot start tasks: ${it.problem}`)),
     it.lacks.length > 0 && h('div', { class: 'notice' }, it.lacks.map(line => h('p', null, withRelativeTimes(line)))),
     sectionList(sectionsOf('node', it.id)),
     h('h2', { key: 'tasks' }, 'Tasks'),

@@ -239,6 +239,33 @@ abstract class OrchestrationCases extends SharedSwarmCases {
     }
 
     @Test
+    @LongTest
+    void tasksAvoidANodeWhoseEngineHangs() {
+        String options = " --replicas 3 --update-monitor 100ms --stop-signal KILL web:v1";
+        swarm.skep("service create --name old" + options);
+        Set<String> old = swarm.awaitRunning("old", 3);
+        VirtualHost sick = hosts.get(3);
+        sick.engine().freeze();
+        try {
+            swarm.skep("service create --detach --name new" + options);
+            SwarmFixture.eventually("node ls names the problem", () -> swarm.skep("node ls")
+                    .matches("(?s).*host3 +Ready[^\n]*the docker runtime does not respond.*"));
+
+            swarm.awaitRunning("new", 3, sick);
+            assertThat(swarm.skep("service ps --no-trunc new")).contains("the node cannot start tasks");
+            assertThat(swarm.runningTasks("old")).isEqualTo(old);
+        } finally {
+            sick.engine().thaw();
+        }
+
+        SwarmFixture.eventually(
+                "the node is healthy", () -> !swarm.skep("node ls").contains("PROBLEM"));
+        assertThat(swarm.countContainers("new")).isEqualTo(3);
+        swarm.skep("service scale new=6");
+        assertThat(tasksByNode("new")).containsKey("host3");
+    }
+
+    @Test
     void startFirstFallsBackToStopFirstIfTasksCannotFit() {
         swarm.skep(
                 "service create --name web --mode global --update-order start-first --update-monitor 100ms --update-delay 1s"

@@ -109,6 +109,16 @@ public final class HostEngine {
         awaitReady();
     }
 
+    /** Suspends the engine until {@link #thaw}. Its containers keep running. */
+    public void freeze() {
+        ProcessRunner.run(List.of("kill", "-s", "STOP", Long.toString(pid()))).expectSuccess();
+    }
+
+    public void thaw() {
+        ProcessRunner.run(List.of("kill", "-s", "CONT", Long.toString(pid()))).expectSuccess();
+        host.sandbox().resumeNsenterProcesses();
+    }
+
     public void awaitReady() {
         await("the engine of " + host + " is ready, see " + host.home().resolve("dockerd.log"))
                 .atMost(START_TIMEOUT)

@@ -296,6 +296,12 @@ public final class TestSwarm implements AutoCloseable {
         settle();
     }
 
+    /** Sets {@link org.skep.api.swarm.NodeInfo#problem}. An empty string makes the node healthy. */
+    public void setNodeProblem(String nodeId, String problem) {
+        nodes.change(nodeId, node -> node.getDescriptionBuilder().setProblem(problem));
+        settle();
+    }
+
     public void setDiskUsed(String nodeId, int percent) {
         nodes.change(nodeId, node -> node.getDescriptionBuilder().setDiskUsedPercent(percent));
         settle();

@@ -42,6 +42,7 @@ import org.skep.api.network.SwarmNetworks;
 import org.skep.api.node.ApiCertificates;
 import org.skep.api.node.SwarmMembership;
 import org.skep.protocol.AssignmentsMessage;
+import org.skep.protocol.NodeDescription;
 import org.skep.protocol.SessionMessage;
 import org.skep.protocol.SubscriptionMessage;
 import org.skep.protocol.reach.ReachRequest;
@@ -101,6 +102,7 @@ final class Worker implements ManagerSession.Events {
     /** True until {@link #DRIVER_STARTUP_TIMEOUT} has passed since the start, because more drivers may yet register. */
     private volatile boolean awaitingDrivers = true;
 
+    private boolean hadProblem;
     private boolean leaving;
     private boolean closed;
 
@@ -153,7 +155,7 @@ final class Worker implements ManagerSession.Events {
         this.tasks = new AssignedTasks(
                 taskContext, new TaskStateStore(stateDir, membership), reporter, logs, this::onTaskStatus);
         this.orphans = new OrphanRemover(loop, blockingExecutor, drivers, tasks::ids);
-        this.description = new DescriptionUpdater(loop, blockingExecutor, describer, session::describe);
+        this.description = new DescriptionUpdater(loop, blockingExecutor, describer, this::onDescription);
         this.restores = new RestoreJournal(stateDir);
         this.requests = new NodeRequestHandler(
                 blockingExecutor,
@@ -182,6 +184,16 @@ final class Worker implements ManagerSession.Events {
         updateDescription();
         describePeriodically();
         pruneArchivePeriodically();
+    }
+
+    private void onDescription(NodeDescription current) {
+        session.describe(current);
+        boolean hasProblem = !current.getProblem().isEmpty();
+        // The scheduler has received the previous description, so it assigns the replacements to other nodes.
+        if (hasProblem && hadProblem) {
+            tasks.all().forEach(task -> task.rejectIfMovable(current.getProblem()));
+        }
+        hadProblem = hasProblem;
     }
 
     private void pruneArchivePeriodically() {

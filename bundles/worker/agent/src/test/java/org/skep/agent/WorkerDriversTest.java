@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.skep.agent.state.TaskStateStore;
 import org.skep.agent.volume.MarkerFile;
@@ -28,6 +29,7 @@ import org.skep.api.testing.Workload;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.volume.VolumeMarker;
 
@@ -100,6 +102,34 @@ class WorkerDriversTest extends WorkerTestBase {
             loop.advance(Duration.ofSeconds(1));
             return manager.state("t1") == TaskState.RUNNING;
         });
+    }
+
+    @Test
+    void rejectsOnlyMovableTasksIfTheEngineStaysDown() {
+        drivers.addVolumeDriver(nfs, Map.of("skep.driver", "nfs"));
+        manager.assign(task("running"));
+        await("running", TaskState.RUNNING);
+        host.down(SkepException.external(RuntimeDriver.UNAVAILABLE, "the engine does not answer", "", null));
+        manager.assign(task("data", container -> container.addMounts(volume("data", "/data"))));
+        manager.assign(task("global").toBuilder().clearSlot().build());
+        manager.assign(task("movable"));
+        await("movable", TaskState.PREPARING);
+
+        eventually("the task is rejected", () -> {
+            now.updateAndGet(time -> time.plusSeconds(20));
+            loop.advance(Duration.ofSeconds(20));
+            return manager.state("movable") == TaskState.REJECTED;
+        });
+
+        assertThat(manager.status("movable").orElseThrow())
+                .returns("the node cannot start tasks: the fake runtime does not respond", TaskStatus::getErr)
+                .returns(true, TaskStatus::getDisrupted);
+        host.up();
+        eventually("the other tasks run", () -> {
+            loop.advance(Duration.ofSeconds(1));
+            return Stream.of("running", "data", "global").allMatch(id -> manager.state(id) == TaskState.RUNNING);
+        });
+        assertThat(manager.state("movable")).isEqualTo(TaskState.REJECTED);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.skep.api.testing.Eventually.eventually;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +69,9 @@ public abstract class WorkerTestBase {
 
     final FakeNetworks bridge = new FakeNetworks();
 
+    /** The time of the node's health checks. */
+    final AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
+
     DriverRegistry drivers;
 
     TestLoop loop;
@@ -111,7 +116,8 @@ public abstract class WorkerTestBase {
                 MEMBERSHIP,
                 drivers,
                 networks,
-                new NodeDescriber(config(), drivers, networks::containers, () -> true, plugins::state, version::state),
+                new NodeDescriber(
+                        config(), drivers, networks::containers, () -> true, plugins::state, version::state, now::get),
                 plugins,
                 new NodeResourceCache(),
                 version,

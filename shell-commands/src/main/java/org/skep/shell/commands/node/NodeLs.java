@@ -2,6 +2,7 @@ package org.skep.shell.commands.node;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -80,6 +81,9 @@ public final class NodeLs implements ShellCommand {
                 .toList();
         // Only the TLS STATUS column needs the root certificate, and only --format can show that column.
         String clusterRootCa = options.format().isEmpty() ? "" : rootCertificate();
+        // The table of a healthy swarm has Docker's columns.
+        Function<Node, Object> problem = node -> node.getDescription().getProblem();
+        boolean healthy = nodes.stream().map(problem).allMatch(""::equals);
         List<Column<Node>> columns = List.of(
                 Column.hidden("ID", "ID", Node::getId),
                 Column.of("ID", "", node -> node.getId() + (node.getId().equals(localNodeId) ? " *" : "")),
@@ -97,6 +101,7 @@ public final class NodeLs implements ShellCommand {
                 Column.of("ENGINE VERSION", "EngineVersion", node -> node.getDescription()
                         .getEngine()
                         .getEngineVersion()),
+                healthy ? Column.hidden("PROBLEM", "Problem", problem) : Column.of("PROBLEM", "Problem", problem),
                 Column.hidden("SELF", "Self", node -> node.getId().equals(localNodeId)),
                 Column.hidden("TLS STATUS", "TLSStatus", node -> tlsStatus(node, clusterRootCa)));
         return Outcome.table(columns, nodes, options);

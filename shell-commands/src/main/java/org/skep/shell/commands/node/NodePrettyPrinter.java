@@ -34,6 +34,7 @@ final class NodePrettyPrinter {
                                 "State",
                                 TableText.capitalize(node.getStatus().getState().name()))
                         .optionalField("Message", node.getStatus().getMessage())
+                        .optionalField("Problem", description.getProblem())
                         .field(
                                 "Availability",
                                 TableText.capitalize(

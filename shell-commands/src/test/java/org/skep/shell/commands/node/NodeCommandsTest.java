@@ -66,6 +66,15 @@ class NodeCommandsTest {
     }
 
     @Test
+    void showsWhyANodeCannotStartTasks() {
+        Node.Builder node = Fakes.node("node4aaaaaaaaaaaaaaaaaaaa", "host4", false).toBuilder();
+        node.getDescriptionBuilder().setProblem("the disk of /data is full");
+        control.nodes.add(node.build());
+
+        assertThat(list()).contains("ENGINE VERSION  PROBLEM").containsPattern("host4 +Ready .* of /data is full");
+    }
+
+    @Test
     void showsNonVoterAsJoining() {
         control.nodes.replaceAll(node -> node.getDescription().getHostname().equals("host2")
                 ? node.toBuilder()

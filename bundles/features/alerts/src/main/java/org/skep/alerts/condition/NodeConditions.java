@@ -51,6 +51,12 @@ public final class NodeConditions {
             if (node.drained()) {
                 checkDrain(name, view.drainFailures(node.id()));
             }
+            node.problem().ifPresent(problem -> {
+                String summary = "Node " + name + " cannot start tasks: " + problem;
+                conditions.addUnless(
+                        node.down() || node.drained(),
+                        new Condition("node-unhealthy", name, Optional.empty(), Severity.CRITICAL, summary, DELAY));
+            });
             int diskPercent = node.diskUsedPercent().orElse(0);
             if (diskPercent >= diskLimit) {
                 String summary = "The disk of node " + name + " is about " + diskPercent + "% full";

@@ -164,6 +164,16 @@ class SwarmConditionsTest {
     }
 
     @Test
+    void reportsANodeThatCannotStartTasks() {
+        String worker = swarm.addNode("worker1");
+        swarm.setNodeProblem(worker, "the docker runtime does not respond");
+        assertThat(names()).containsExactly("node-unhealthy/worker1");
+
+        swarm.setNodeProblem(worker, "");
+        assertThat(names()).isEmpty();
+    }
+
+    @Test
     void reportsDiskAtConfiguredLimit() {
         String worker = swarm.addNode("worker1");
         swarm.setDiskUsed(worker, 80);

@@ -2,6 +2,7 @@ package org.skep.plugin.host;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.skep.api.swarm.NodeInfo;
 import org.skep.protocol.Node;
@@ -46,6 +47,11 @@ record StoredNodeInfo(Node node) implements NodeInfo {
     @Override
     public boolean drained() {
         return node.getSpec().getAvailability() == NodeSpec.Availability.DRAIN;
+    }
+
+    @Override
+    public Optional<String> problem() {
+        return Optional.of(node.getDescription().getProblem()).filter(problem -> !problem.isEmpty());
     }
 
     @Override

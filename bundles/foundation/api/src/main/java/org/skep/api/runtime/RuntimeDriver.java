@@ -1,5 +1,7 @@
 package org.skep.api.runtime;
 
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -24,6 +26,14 @@ public interface RuntimeDriver {
      * @throws org.skep.api.SkepException if the engine is unavailable
      */
     RuntimeInfo info();
+
+    /**
+     * Returns the directories on this host in which the runtime stores images and containers. The node gets no new
+     * tasks while one of their disks is full. Must not block.
+     */
+    default List<Path> dataDirectories() {
+        return List.of();
+    }
 
     /**
      * Creates the controller for a task, without starting anything. If a previous daemon run left the task running, the

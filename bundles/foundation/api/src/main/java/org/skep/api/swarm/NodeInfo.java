@@ -2,6 +2,7 @@ package org.skep.api.swarm;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -24,7 +25,15 @@ public interface NodeInfo {
 
     boolean drained();
 
-    /** Returns how full the file system of the node's state directory is; empty if the node does not report it. */
+    /** Returns why the node cannot start tasks, such as an engine that does not respond; empty for a healthy node. */
+    default Optional<String> problem() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns how full the fullest disk of the node's state directory and of its runtime is; empty if the node does not
+     * report it.
+     */
     OptionalInt diskUsedPercent();
 
     /** Returns the {@linkplain org.skep.api.network.HostNetworking#warnings warnings} that the node reported last. */

@@ -44,6 +44,7 @@ final class NodeView {
                 entry("version", description.getEngine().getEngineVersion()),
                 entry("platform", platform.getOs() + "/" + platform.getArchitecture()),
                 entry("labels", labels(node)),
+                entry("problem", description.getProblem()),
                 entry("lacks", List.copyOf(description.getNetworking().getWarningsList())),
                 entry("taken", conflictingPorts(description.getNetworking())));
     }

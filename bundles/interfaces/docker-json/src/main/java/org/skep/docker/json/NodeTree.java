@@ -94,6 +94,7 @@ public final class NodeTree {
                                 .build())
                 .has(description.hasTlsInfo(), "TLSInfo", description.getTlsInfo(), NodeTree::tls)
                 .has(description.hasNetworking(), "Networking", description.getNetworking(), NodeTree::networking)
+                .some("Problem", description.getProblem())
                 .some("SkepVersion", description.getSkepVersion())
                 .some("FeatureLevel", description.getFeatureLevel())
                 .build();

@@ -40,10 +40,12 @@ public final class RestartRules {
      * Returns whether the slot gets a new task after this task. Restart conditions and limits apply to tasks that exit
      * on their own. A task that was stopped or lost with its node is always replaced, unless the restart condition is
      * {@code none} and the task is not a job task. A temporarily stopped task ({@code Task.resting}) is always
-     * replaced.
+     * replaced, and so is a task that its node could not start.
      */
     public static boolean shouldRestart(Task task, Slot slot) {
-        if (task.getResting()) {
+        boolean neverStarted = task.getStatus().getState() == TaskState.REJECTED
+                && task.getStatus().getDisrupted();
+        if (task.getResting() || neverStarted) {
             return true;
         }
         if (!TaskStates.exitedOnItsOwn(task)) {

@@ -25,6 +25,7 @@ record SuitableNodes(View view, Service service) {
     List<Node> all() {
         return view.nodes().all().stream()
                 .filter(node -> !TaskStates.isDown(node) && node.getSpec().getAvailability() == Availability.ACTIVE)
+                .filter(node -> node.getDescription().getProblem().isEmpty())
                 .filter(node -> Outdated.meetsConstraints(node, service)
                         && Platforms.allows(
                                 service.getSpec().getTask().getPlacement().getPlatformsList(), node))
@@ -47,7 +48,7 @@ record SuitableNodes(View view, Service service) {
         }
         if (nodes.isEmpty()) {
             return Optional.of(
-                    "no suitable node is active and meets the constraints and the platform of the new tasks");
+                    "no suitable node is active and healthy, and meets the constraints and the platform of the new tasks");
         }
         return Optional.of(NO_ROOM).filter(any -> nodes.stream().noneMatch(this::hasRoom));
     }

@@ -172,6 +172,19 @@ class ReplicatedOrchestratorTest {
     }
 
     @Test
+    void replacesATaskThatItsNodeCouldNotStartWithoutARestartPolicy() {
+        swarm.node("n1");
+        swarm.create(restart(replicated("once", 1), RestartPolicy.newBuilder().setCondition(RestartCondition.NONE)));
+        Task.Builder rejected = swarm.running("once").get(0).toBuilder();
+        rejected.getStatusBuilder().setState(TaskState.REJECTED).setDisrupted(true);
+
+        swarm.store.write(tx -> tx.update(rejected.build()));
+        swarm.settle();
+
+        assertThat(swarm.running("once")).hasSize(1);
+    }
+
+    @Test
     void resumesContainerAfterTemporaryStop() {
         swarm.node("n1");
         swarm.create(restart(replicated("db", 2), RestartPolicy.newBuilder().setCondition(RestartCondition.NONE)));

@@ -26,6 +26,23 @@ public enum NodeFilter {
         }
     },
 
+    HEALTHY(Dependency.NODE) {
+        @Override
+        boolean accepts(NodeInfo info, TaskRequirements requirements) {
+            return info.node().getDescription().getProblem().isEmpty();
+        }
+
+        @Override
+        String explain(TaskRequirements requirements, String nodes) {
+            return "tasks cannot start on " + nodes;
+        }
+
+        @Override
+        Optional<String> cause(NodeInfo info, TaskRequirements requirements) {
+            return Optional.of(info.node().getDescription().getProblem());
+        }
+    },
+
     /** Rejects a node that runs dockerd in swarm mode if the task uses a feature that only skepd has. */
     STOCK_ENGINE(Dependency.NODE) {
         @Override

@@ -50,6 +50,21 @@ class NodeFilterTest extends SchedulerFixture {
     }
 
     @Test
+    void waitsUntilANodeCanStartTasks() {
+        node("n1");
+        change(
+                "n1",
+                node -> node.setDescription(node.getDescription().toBuilder().setProblem("the disk is full")));
+        String id = task("web", task -> task);
+        assertThat(status(id).getErr()).isEqualTo("no suitable node (tasks cannot start on 1 node: the disk is full)");
+
+        change(
+                "n1",
+                node -> node.setDescription(node.getDescription().toBuilder().clearProblem()));
+        assertThat(status(id).getState()).isEqualTo(TaskState.ASSIGNED);
+    }
+
+    @Test
     void listsRejectionReasonsByFrequency() {
         node("n1", node -> node.setSpec(NodeSpec.newBuilder().setAvailability(Availability.DRAIN)));
         node("n2");

@@ -4,6 +4,7 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * How full a file system is, in coarse steps. Each change of a node's description is a Raft write, so small changes
@@ -23,8 +24,12 @@ final class DiskUsage {
         this.measuredPercent = measuredPercent;
     }
 
-    static DiskUsage of(Path directory) {
-        return new DiskUsage(() -> measure(directory.toFile()));
+    /** Reports the fullest of several file systems. */
+    static DiskUsage of(Supplier<Stream<Path>> directories) {
+        return new DiskUsage(() -> directories
+                .get()
+                .flatMapToInt(directory -> measure(directory.toFile()).stream())
+                .max());
     }
 
     /** Returns the percentage, rounded down to a step. Keeps the last value if a measurement fails. */

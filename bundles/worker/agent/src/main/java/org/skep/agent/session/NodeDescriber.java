@@ -57,6 +57,7 @@ public final class NodeDescriber {
     private final Supplier<HostVersion> upgradeStatus;
     private final InstantSource clock;
     private final DiskUsage disk;
+    private final RuntimeHealth health = new RuntimeHealth(RuntimeHealth::measureFreeBytes);
     private final AtomicReference<NodeCredentials> credentials = new AtomicReference<>();
     private final String bootId = BootId.read();
     private final TlsInfoCache tls = new TlsInfoCache();
@@ -83,7 +84,7 @@ public final class NodeDescriber {
         this(config, drivers, containers, hasTmpfs, pluginStatuses, upgradeStatus, InstantSource.system());
     }
 
-    NodeDescriber(
+    public NodeDescriber(
             NodeConfig config,
             DriverRegistry drivers,
             Supplier<List<JoinedContainer>> containers,
@@ -98,7 +99,7 @@ public final class NodeDescriber {
         this.hasTmpfs = hasTmpfs;
         this.pluginStatuses = pluginStatuses;
         this.upgradeStatus = upgradeStatus;
-        this.disk = DiskUsage.of(config.stateDir());
+        this.disk = DiskUsage.of(() -> Stream.concat(Stream.of(config.stateDir()), dataDirectories().stream()));
     }
 
     public void set(NodeCredentials value) {
@@ -141,6 +142,8 @@ public final class NodeDescriber {
         NodeDescription.Builder description = NodeDescription.newBuilder();
         tls.of(credentials.get()).ifPresent(description::setTlsInfo);
         disk.percent().ifPresent(description::setDiskUsedPercent);
+        runtime.ifPresent(present -> description.setProblem(
+                health.check(present.name(), !runtimeUnavailable, dataDirectories(), clock.instant())));
         // Two Skep extensions: gives_files means that the node can deliver secrets and configs, and heeds_host means
         // that the node applies a task's host settings, such as a port bound to one address.
         return description
@@ -168,6 +171,12 @@ public final class NodeDescriber {
     public TaskTemplates.NodeFields templateValues() {
         RuntimeInfo info = lastKnown();
         return new TaskTemplates.NodeFields(config.hostname(), info.os(), info.architecture());
+    }
+
+    private List<Path> dataDirectories() {
+        return drivers.runtime()
+                .map(runtime -> runtime.driver().dataDirectories())
+                .orElse(List.of());
     }
 
     private RuntimeInfo lastKnown() {
@@ -208,7 +217,7 @@ public final class NodeDescriber {
             return Optional.of(info);
         } catch (RuntimeException | LinkageError e) {
             if (!runtimeUnavailable) {
-                LOG.warn("{}; tasks wait for it", e.getMessage());
+                LOG.warn("{}; new tasks cannot start", e.getMessage());
             }
             runtimeUnavailable = true;
             return Optional.empty();

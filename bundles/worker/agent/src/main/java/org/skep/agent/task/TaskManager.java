@@ -10,6 +10,7 @@ import org.skep.agent.task.TaskStateMachine.Action;
 import org.skep.agent.task.TaskStateMachine.Outcome;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskExit;
+import org.skep.protocol.Mount;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
@@ -115,6 +116,28 @@ public final class TaskManager {
         }
         credentialsChanged |= TaskRegistryAuth.update(record, assigned);
         advance();
+    }
+
+    /**
+     * Rejects a task that has not started, so that another node runs its replacement. Only this node can be sure that
+     * the task never runs. A task without a slot, or with data on this node, keeps waiting.
+     */
+    public void rejectIfMovable(String problem) {
+        boolean hasData = !task().getResumes().isEmpty()
+                || task().getSpec().getContainer().getMountsList().stream()
+                        .anyMatch(mount -> mount.getType() == Mount.Type.VOLUME
+                                && !mount.getSource().isEmpty());
+        boolean isUnstarted = status().getState().getNumber() < TaskState.STARTING_VALUE
+                && task().getDesiredState().getNumber() < TaskState.SHUTDOWN_VALUE;
+        if (phase == Phase.ASSIGNED && isUnstarted && task().getSlot() != 0 && !hasData) {
+            setStatus(status().toBuilder()
+                    .setState(TaskState.REJECTED)
+                    .setErr("the node cannot start tasks: " + problem)
+                    .setDisrupted(true)
+                    .build());
+            cancelAction();
+            advance();
+        }
     }
 
     /** Stops the task and removes all its resources from this node. */
@@ -291,6 +314,11 @@ public final class TaskManager {
     }
 
     private void handleOutcome(Action action, Outcome outcome) {
+        if (action == Action.PREPARE && TaskStateMachine.isTerminal(status().getState())) {
+            // The task was rejected during the action.
+            advance();
+            return;
+        }
         if (action == Action.STOP && outcome instanceof Outcome.Failed failed) {
             // A stop must succeed eventually, so keep retrying.
             warnOnce("task " + task().getId() + " cannot be stopped: " + failed.error());

@@ -3,6 +3,7 @@ package org.skep.runtime.docker;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Container;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -115,6 +116,9 @@ public final class DockerRuntime implements RuntimeDriver {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile SwarmRegistry registry;
 
+    /** From the engine's last response. */
+    private volatile List<Path> dataDirectories = List.of();
+
     @Activate
     public DockerRuntime(@Reference NodeConfig config, @Reference EngineClient client) {
         this(
@@ -215,7 +219,16 @@ public final class DockerRuntime implements RuntimeDriver {
     @Override
     public RuntimeInfo info() {
         engine.renegotiate();
-        return engineInfo().toRuntimeInfo();
+        EngineInfo info = engineInfo();
+        if (engine.address().isLocal()) {
+            dataDirectories = imageDirectory.withRootDirectory(info.info());
+        }
+        return info.toRuntimeInfo();
+    }
+
+    @Override
+    public List<Path> dataDirectories() {
+        return dataDirectories;
     }
 
     @Override

@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.skep.api.node.NodeConfig;
 
 /**
@@ -37,6 +39,15 @@ public record ImageDirectory(Optional<String> configured, Path containerdConfig)
         return configured.orElseGet(() -> isInSystemContainerd(info)
                 ? containerdRoot()
                 : info.path("DockerRootDir").asText());
+    }
+
+    /** Returns the directory of the images, and the engine's directory for containers and volumes. */
+    public List<Path> withRootDirectory(JsonNode info) {
+        return Stream.of(info.path("DockerRootDir").asText(), find(info))
+                .filter(directory -> !directory.isEmpty())
+                .distinct()
+                .map(Path::of)
+                .toList();
     }
 
     /** A containerd that the engine starts itself keeps the images in the engine's data directory. */
