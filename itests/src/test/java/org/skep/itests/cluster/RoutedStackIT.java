@@ -127,7 +127,7 @@ class RoutedStackIT {
         String gateway = web.run("sh", "-c", "ip route | awk '/^default/ {print $3}'")
                 .expectSuccess()
                 .strip();
-        String task = web.run("sh", "-c", "ip -o -4 addr | grep -o '10\\.0\\.[0-9.]*' | head -n 1")
+        String task = web.run("sh", "-c", "ip -o -4 addr | grep -o '10\\.60\\.[0-9.]*' | head -n 1")
                 .expectSuccess()
                 .strip();
         String virtualIp = web.run("sh", "-c", "ping -c 1 db | grep -o '10\\.2\\.[0-9.]*' | head -n 1")
@@ -136,7 +136,7 @@ class RoutedStackIT {
 
         assertThat(host.run("ip", "route").expectSuccess()).doesNotContainPattern("dev sb\\d");
         assertThat(host.run("ip", "-6", "route").expectSuccess()).doesNotContainPattern("(?m)^fd.*dev sb\\d");
-        for (String address : List.of("10.0.5.5", "10.1.0.200", gateway, task, virtualIp)) {
+        for (String address : List.of("10.60.5.5", "10.1.0.200", gateway, task, virtualIp)) {
             client.moveTo(address);
             assertThat(host.run("curl", "-sS", "-m", "10", "http://" + address + "/")
                             .expectSuccess())
@@ -151,13 +151,13 @@ class RoutedStackIT {
 
     @Test
     void taskReachesRealMachinesInSubnetsOfOtherNetworks() {
-        client.moveTo("10.0.5.5");
+        client.moveTo("10.60.5.5");
         swarm.skep(
                 "service create --quiet --detach --name probe --network shop_front --constraint node.hostname==host2"
                         + " --publish mode=host,published=53,target=80 --publish mode=host,published=53,target=53,protocol=udp web:v1");
         TaskContainer probe = TaskContainer.of(swarm, "probe.1");
 
-        assertThat(probe.run("wget", "-qO-", "http://10.0.5.5/").expectSuccess())
+        assertThat(probe.run("wget", "-qO-", "http://10.60.5.5/").expectSuccess())
                 .isEqualTo("remote\n");
         assertThat(probe.run("wget", "-qO-", "http://shop_web/").expectSuccess())
                 .startsWith("web v1 on ");

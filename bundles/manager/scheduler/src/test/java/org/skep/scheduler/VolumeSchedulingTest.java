@@ -185,6 +185,24 @@ class VolumeSchedulingTest extends SchedulerFixture {
     }
 
     @Test
+    void replicasThatShareAVolumeWaitForAnUnhealthyNode() {
+        String old = runOnA(RelocatePolicy.COPY, 3);
+        change(
+                "a",
+                node -> node.setDescription(node.getDescription().toBuilder().setProblem("the disk is full")));
+
+        report(old, TaskState.FAILED);
+        String replacement = task("db", mounting("data"));
+        assertThat(status(replacement).getErr()).contains("on node host-a, which cannot start tasks: the disk is full");
+
+        change(
+                "a",
+                node -> node.setDescription(node.getDescription().toBuilder().clearProblem()));
+        report(replacement, TaskState.RUNNING);
+        assertThat(new VolumeSummary(volume("data")).nodes()).containsExactly("host-a");
+    }
+
+    @Test
     void volumeFromEarlierVersionWaitsUntilAllNodesAreSearched() {
         featureLevel("a", 1);
         service(1, "data");

@@ -35,6 +35,7 @@ final class AssignedTasks {
     private final Runnable onStatusChange;
 
     private final Map<String, TaskManager> tasks = new LinkedHashMap<>();
+    private final Set<String> restoredIds = new HashSet<>();
     private final List<CompletableFuture<List<String>>> leaveFutures = new ArrayList<>();
     private final List<String> leftoverTaskMessages = new ArrayList<>();
 
@@ -56,6 +57,7 @@ final class AssignedTasks {
         for (WorkerTask stored : stateStore.load()) {
             context.attachments().restore(stored);
             add(stored);
+            restoredIds.add(stored.getTask().getId());
         }
     }
 
@@ -70,6 +72,13 @@ final class AssignedTasks {
 
     Set<String> ids() {
         return Set.copyOf(tasks.keySet());
+    }
+
+    /** A restored task may run in any state, because a full disk can have prevented the write of its later states. */
+    void rejectMovable(String problem) {
+        all().stream()
+                .filter(task -> !restoredIds.contains(task.task().getId()))
+                .forEach(task -> task.rejectIfMovable(problem));
     }
 
     void advanceAll() {

@@ -102,7 +102,10 @@ final class Worker implements ManagerSession.Events {
     /** True until {@link #DRIVER_STARTUP_TIMEOUT} has passed since the start, because more drivers may yet register. */
     private volatile boolean awaitingDrivers = true;
 
-    private boolean hadProblem;
+    private String problem = "";
+    /** Whether the scheduler has had time to receive the problem, so that it assigns replacements to other nodes. */
+    private boolean problemIsReported;
+
     private boolean leaving;
     private boolean closed;
 
@@ -188,12 +191,11 @@ final class Worker implements ManagerSession.Events {
 
     private void onDescription(NodeDescription current) {
         session.describe(current);
-        boolean hasProblem = !current.getProblem().isEmpty();
-        // The scheduler has received the previous description, so it assigns the replacements to other nodes.
-        if (hasProblem && hadProblem) {
-            tasks.all().forEach(task -> task.rejectIfMovable(current.getProblem()));
+        problem = current.getProblem();
+        problemIsReported &= !problem.isEmpty();
+        if (problemIsReported) {
+            tasks.rejectMovable(problem);
         }
-        hadProblem = hasProblem;
     }
 
     private void pruneArchivePeriodically() {
@@ -361,6 +363,7 @@ final class Worker implements ManagerSession.Events {
     private void describePeriodically() {
         loop.after(DESCRIPTION_PERIOD, () -> {
             if (!closed) {
+                problemIsReported = !problem.isEmpty() && currentSession.isPresent();
                 updateDescription();
                 describePeriodically();
             }

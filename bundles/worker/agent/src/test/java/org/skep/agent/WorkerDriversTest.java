@@ -105,14 +105,17 @@ class WorkerDriversTest extends WorkerTestBase {
     }
 
     @Test
-    void rejectsOnlyMovableTasksIfTheEngineStaysDown() {
-        drivers.addVolumeDriver(nfs, Map.of("skep.driver", "nfs"));
+    void rejectsOnlyMovableTasksIfTheEngineStaysDown() throws Exception {
         manager.assign(task("running"));
         await("running", TaskState.RUNNING);
         host.down(SkepException.external(RuntimeDriver.UNAVAILABLE, "the engine does not answer", "", null));
+        manager.assign(task("restored"));
+        await("restored", TaskState.PREPARING);
+        restart();
+        drivers.addVolumeDriver(nfs, Map.of("skep.driver", "nfs"));
         manager.assign(task("data", container -> container.addMounts(volume("data", "/data"))));
-        manager.assign(task("global").toBuilder().clearSlot().build());
-        manager.assign(task("movable"));
+        // The first task of a job has the slot 0.
+        manager.assign(task("movable").toBuilder().clearSlot().build());
         await("movable", TaskState.PREPARING);
 
         eventually("the task is rejected", () -> {
@@ -127,7 +130,7 @@ class WorkerDriversTest extends WorkerTestBase {
         host.up();
         eventually("the other tasks run", () -> {
             loop.advance(Duration.ofSeconds(1));
-            return Stream.of("running", "data", "global").allMatch(id -> manager.state(id) == TaskState.RUNNING);
+            return Stream.of("running", "data", "restored").allMatch(id -> manager.state(id) == TaskState.RUNNING);
         });
         assertThat(manager.state("movable")).isEqualTo(TaskState.REJECTED);
     }

@@ -54,6 +54,7 @@ public final class VolumePlacer {
         return view.nodes().all().stream()
                 .filter(node ->
                         VolumeNodes.isReady(node) && node.getSpec().getAvailability() == NodeSpec.Availability.ACTIVE)
+                .filter(node -> node.getDescription().getProblem().isEmpty())
                 .toList();
     }
 

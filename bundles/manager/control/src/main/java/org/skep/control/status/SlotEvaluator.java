@@ -273,7 +273,7 @@ final class SlotEvaluator {
                 .limit(2)
                 .toList();
         return last.size() == 2
-                && last.stream().allMatch(status -> status.getState() == TaskState.REJECTED)
+                && last.stream().allMatch(status -> status.getState() == TaskState.REJECTED && !status.getDisrupted())
                 && !last.get(0).getErr().isEmpty()
                 && !last.get(0).getErr().equals(ConstraintRejection.REASON)
                 && last.get(0).getErr().equals(last.get(1).getErr());

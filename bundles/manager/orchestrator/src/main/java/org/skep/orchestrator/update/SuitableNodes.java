@@ -6,16 +6,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.orchestrator.plan.NodeCapacity;
 import org.skep.orchestrator.plan.TaskStates;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec.Availability;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.Platforms;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.placement.PublishedPorts.HostPort;
 import org.skep.store.View;
+import org.skep.store.volume.VolumeUse;
 
 /** The nodes that may run the new tasks of an update. The scheduler can reject more nodes, but accepts no others. */
 record SuitableNodes(View view, Service service) {
@@ -51,6 +54,23 @@ record SuitableNodes(View view, Service service) {
                     "no suitable node is active and healthy, and meets the constraints and the platform of the new tasks");
         }
         return Optional.of(NO_ROOM).filter(any -> nodes.stream().noneMatch(this::hasRoom));
+    }
+
+    /** Returns why the replacement of an old task could not start, if the replacement needs the old task's node. */
+    Optional<String> findUnhealthyNode(List<Task> oldTasks) {
+        VolumeUse volumes = new VolumeUse(view);
+        return oldTasks.stream()
+                .flatMap(task -> view
+                        .nodes()
+                        .get(task.getNodeId())
+                        .filter(node -> !node.getDescription().getProblem().isEmpty())
+                        .filter(node -> service.getSpec().hasGlobal()
+                                || volumes.volumes(task).stream()
+                                        .anyMatch(volume -> VolumeLocations.isCurrentOn(volume, node.getId())))
+                        .stream())
+                .findFirst()
+                .map(node -> "node " + Names.of(node) + " cannot start the new task: "
+                        + node.getDescription().getProblem());
     }
 
     private boolean hasRoom(Node node) {

@@ -169,18 +169,26 @@ public final class UpdateSupervisor {
     /** Returns whether the nodes have the image. Otherwise, a timer or a change of the service continues the update. */
     private boolean prepareImage(ServicePlan plan, UpdateProgress progress) throws InterruptedException {
         Service service = plan.service();
-        if (!images.containsKey(service.getId())) {
-            List<Task> oldTasks = progress.slots().stream()
-                    .filter(SlotUpdate::waiting)
-                    .flatMap(slot -> slot.slot().activeTasks().stream())
-                    .filter(TaskStates::isRunning)
-                    .toList();
-            if (oldTasks.isEmpty()) {
-                return true;
-            }
-            if (!hasSuitableNode(plan, progress, oldTasks)) {
-                return false;
-            }
+        List<Task> oldTasks = progress.slots().stream()
+                .filter(SlotUpdate::waiting)
+                .flatMap(slot -> slot.slot().activeTasks().stream())
+                .filter(TaskStates::isRunning)
+                .toList();
+        boolean isFirstCheck = !images.containsKey(service.getId());
+        if (isFirstCheck && oldTasks.isEmpty()) {
+            return true;
+        }
+        SuitableNodes nodes = new SuitableNodes(plan.view(), service);
+        // With start-first, an old task stays while its new task is pending.
+        Optional<String> obstacle = nodes.findUnhealthyNode(oldTasks)
+                .or(() -> isFirstCheck && !progress.settings().startFirst()
+                        ? nodes.findObstacle(oldTasks)
+                        : Optional.empty());
+        if (obstacle.isPresent()) {
+            failUnlessJustStarted(plan, progress, obstacle.get());
+            return false;
+        }
+        if (isFirstCheck) {
             images.put(service.getId(), new ImagePreparation(broker, plan, oldTasks));
         }
         ImagePreparation.Progress image =
@@ -196,25 +204,17 @@ public final class UpdateSupervisor {
         return image.ready();
     }
 
-    /** Fails the update if the result stays false. With start-first, an old task stays while its new task is pending. */
-    private boolean hasSuitableNode(ServicePlan plan, UpdateProgress progress, List<Task> oldTasks)
+    private void failUnlessJustStarted(ServicePlan plan, UpdateProgress progress, String obstacle)
             throws InterruptedException {
         Service service = plan.service();
-        Optional<String> obstacle = progress.settings().startFirst()
-                ? Optional.empty()
-                : new SuitableNodes(plan.view(), service).findObstacle(oldTasks);
-        if (obstacle.isEmpty()) {
-            return true;
-        }
         if (plan.now()
                 .isBefore(
                         Times.instant(service.getUpdateStatus().getStartedAt()).plus(ROOM_TIMEOUT))) {
             scheduleWakeup(progress, plan.now().plus(SLOW_POLL_INTERVAL));
         } else {
             UpdateImage missing = UpdateImage.newBuilder().setMissing(true).build();
-            updateService(service, (tx, current) -> UpdateStates.withImage(current, missing, obstacle.get()));
+            updateService(service, (tx, current) -> UpdateStates.withImage(current, missing, obstacle));
         }
-        return false;
     }
 
     /**

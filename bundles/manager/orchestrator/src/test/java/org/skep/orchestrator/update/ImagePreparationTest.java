@@ -101,6 +101,23 @@ class ImagePreparationTest {
         assertThat(swarm.tasks("web")).isEqualTo(oldTasks);
     }
 
+    private void makeUnhealthy(String id) {
+        swarm.changeNode(
+                id,
+                node -> node.setDescription(node.getDescription().toBuilder().setProblem("the disk is full")));
+    }
+
+    @Test
+    void failsIfATaskCannotLeaveAnUnhealthyNode() {
+        update(global("web"), "a", "x");
+        makeUnhealthy("a");
+        respond("x", "");
+        swarm.advance(Duration.ofSeconds(10));
+
+        assertThat(status().getMessage()).contains("paused", "cannot start the new task: the disk is full");
+        assertThat(swarm.tasks("web")).isEqualTo(oldTasks);
+    }
+
     @Test
     void waitsNeitherForOlderNodesNorForLostNodes() {
         update(global("web"), "a", "older");

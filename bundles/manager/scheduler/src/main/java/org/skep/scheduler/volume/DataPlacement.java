@@ -95,6 +95,19 @@ public final class DataPlacement {
         if (previous.isPresent()) {
             return new OnNode(previous.get());
         }
+        // An engine usually recovers soon, so even a task that could start without its data waits.
+        Optional<Node> unhealthy = previousNodeId
+                .filter(id -> affinity.hasLocalData(task)
+                        && own.stream().allMatch(volume -> VolumeLocations.isCurrentOn(volume, id)))
+                .flatMap(view.nodes()::get)
+                .filter(node -> NodeInfo.isAvailable(node)
+                        && !node.getDescription().getProblem().isEmpty());
+        if (unhealthy.isPresent()) {
+            return new Blocked(
+                    "the task's data is on node " + Names.of(unhealthy.get()) + ", which cannot start tasks: "
+                            + unhealthy.get().getDescription().getProblem(),
+                    unhealthy.get().getId());
+        }
         Optional<Volume> unsearched = findUnsearchedVolume(task);
         if (unsearched.isPresent()) {
             return awaitSearch(unsearched.get());

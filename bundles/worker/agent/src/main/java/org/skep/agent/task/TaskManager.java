@@ -120,7 +120,7 @@ public final class TaskManager {
 
     /**
      * Rejects a task that has not started, so that another node runs its replacement. Only this node can be sure that
-     * the task never runs. A task without a slot, or with data on this node, keeps waiting.
+     * the task never runs. A task with data on this node keeps waiting.
      */
     public void rejectIfMovable(String problem) {
         boolean hasData = !task().getResumes().isEmpty()
@@ -129,7 +129,7 @@ public final class TaskManager {
                                 && !mount.getSource().isEmpty());
         boolean isUnstarted = status().getState().getNumber() < TaskState.STARTING_VALUE
                 && task().getDesiredState().getNumber() < TaskState.SHUTDOWN_VALUE;
-        if (phase == Phase.ASSIGNED && isUnstarted && task().getSlot() != 0 && !hasData) {
+        if (phase == Phase.ASSIGNED && isUnstarted && !hasData) {
             setStatus(status().toBuilder()
                     .setState(TaskState.REJECTED)
                     .setErr("the node cannot start tasks: " + problem)

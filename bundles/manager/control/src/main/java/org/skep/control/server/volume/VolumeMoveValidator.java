@@ -109,6 +109,10 @@ public record VolumeMoveValidator(View view) {
                     "node " + Names.of(node) + " takes no new tasks",
                     "run \"node update --availability active " + Names.of(node) + "\"");
         }
+        String problem = node.getDescription().getProblem();
+        if (!problem.isEmpty()) {
+            throw refused("node " + Names.of(node) + " cannot start tasks: " + problem, "repair the node first");
+        }
     }
 
     public static void requireReady(Node node) {
