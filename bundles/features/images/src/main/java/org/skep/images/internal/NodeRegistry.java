@@ -19,6 +19,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.file.IoReasons;
+import org.skep.api.network.Cidr;
 import org.skep.api.node.Endpoint;
 import org.skep.api.node.KnownManagers;
 import org.skep.api.runtime.RegistryCredentials;
@@ -41,7 +42,7 @@ import org.skep.rpc.Connections;
 public final class NodeRegistry implements SwarmRegistry {
 
     /** Not the loopback address of Java, which is ::1 on an IPv6-only host. */
-    private static final String LOOPBACK = "127.0.0.1";
+    private static final Cidr LOOPBACK = Cidr.parseIpv4("127.0.0.1").orElseThrow();
 
     /** The handler authenticates each request itself, and ignores the caller of the connection. */
     private static final Caller ANONYMOUS = new Caller("registry", () -> Role.VIEWER, "local");
@@ -128,12 +129,12 @@ public final class NodeRegistry implements SwarmRegistry {
         try {
             ServerSocketChannel socket = ServerSocketChannel.open();
             try {
-                socket.bind(new InetSocketAddress(LOOPBACK, 0), SocketListener.BACKLOG);
+                socket.bind(new InetSocketAddress(LOOPBACK.toInetAddress(), 0), SocketListener.BACKLOG);
             } catch (IOException e) {
                 socket.close();
                 throw e;
             }
-            address = new Endpoint(LOOPBACK, socket.socket().getLocalPort()).toString();
+            address = new Endpoint(LOOPBACK.hostAddress(), socket.socket().getLocalPort()).toString();
             listener = Optional.of(new SocketListener("skep-registry", socket, channel -> {
                 channel.socket().setTcpNoDelay(true);
                 server.serve(new SocketConnection(channel), ANONYMOUS, handler);

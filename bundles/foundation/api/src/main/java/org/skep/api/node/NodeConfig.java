@@ -1,5 +1,6 @@
 package org.skep.api.node;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +66,7 @@ public record NodeConfig(
                 labels,
                 logLevel,
                 List.of(),
-                new InetSocketAddress("127.0.0.1", UI_PORT),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), UI_PORT),
                 ApiDoors.NONE,
                 Optional.empty());
     }
