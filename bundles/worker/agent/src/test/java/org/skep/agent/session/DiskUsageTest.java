@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,7 +41,9 @@ class DiskUsageTest {
 
     @Test
     void measuresOnlyExistingDirectory(@TempDir Path directory) {
-        assertThat(DiskUsage.of(directory).percent().orElseThrow()).isBetween(0, 100);
-        assertThat(DiskUsage.of(directory.resolve("missing")).percent()).isEmpty();
+        assertThat(DiskUsage.of(() -> Stream.of(directory)).percent().orElseThrow())
+                .isBetween(0, 100);
+        assertThat(DiskUsage.of(() -> Stream.of(directory.resolve("missing"))).percent())
+                .isEmpty();
     }
 }
