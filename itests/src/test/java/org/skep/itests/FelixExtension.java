@@ -43,6 +43,8 @@ final class FelixExtension implements BeforeAllCallback, AfterAllCallback, Invoc
     /** The name of a property that holds a working directory, which must be created outside the framework. */
     static final String STATE_DIRECTORY = "skep.itests.state-directory";
 
+    private static final String SSH_REGISTRARS = "org.apache.sshd.security.registrars";
+
     private StagedExamReactor reactor;
     private final Map<String, TestAddress> addresses = new HashMap<>();
 
@@ -51,7 +53,7 @@ final class FelixExtension implements BeforeAllCallback, AfterAllCallback, Invoc
         System.setProperty(FIRST_THREAD, Long.toString(new Thread().getId()));
         System.setProperty(STATE_DIRECTORY, Distribution.workDirectory("wiring").toString());
         // As in bin/skepd. Otherwise the SSH server's component fails to start.
-        System.setProperty("org.apache.sshd.security.registrars", "none");
+        System.setProperty(SSH_REGISTRARS, "none");
         ExamSystem system = PaxExamRuntime.createTestSystem(options());
         TestProbeBuilder probe = system.createProbe();
         Class<?> type = context.getRequiredTestClass();
@@ -109,6 +111,8 @@ final class FelixExtension implements BeforeAllCallback, AfterAllCallback, Invoc
 
     @Override
     public void afterAll(ExtensionContext context) {
+        // Later classes in this JVM start their own SSH servers.
+        System.clearProperty(SSH_REGISTRARS);
         if (reactor != null) {
             reactor.afterClass();
         }
