@@ -61,6 +61,8 @@
     <module>bundles/features/compose-projects</module>
     <module>bundles/features/migration</module>
     <module>bundles/features/provisioning</module>
+    <module>bundles/features/doctor</module>
+    <module>bundles/features/reboot</module>
     <module>plugins-network</module>
     <module>plugins-network/ingress</module>
     <module>plugins-network/names</module>
@@ -232,6 +234,16 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.jobs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.reboot</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.doctor</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

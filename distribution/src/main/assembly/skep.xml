@@ -169,6 +169,8 @@
         <include>org.skep:org.skep.builds</include>
         <include>org.skep:org.skep.compose.projects</include>
         <include>org.skep:org.skep.provisioning</include>
+        <include>org.skep:org.skep.reboot</include>
+        <include>org.skep:org.skep.doctor</include>
       </includes>
     </dependencySet>
     <!-- Last, because the shell accepts commands as soon as it starts -->

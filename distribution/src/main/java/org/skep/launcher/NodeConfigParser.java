@@ -24,6 +24,7 @@ import org.skep.api.node.NodeConfig.ApiDoors;
 import org.skep.api.node.NodeConfig.Backups;
 import org.skep.api.node.NodeConfig.LogLevel;
 import org.skep.api.node.NodeConfig.RuntimeChoice;
+import org.skep.api.node.RebootCommand;
 
 /** Validates the settings and converts them to a {@link NodeConfig}. All values are validated here. */
 final class NodeConfigParser {
@@ -87,6 +88,12 @@ final class NodeConfigParser {
     static Optional<ReleaseKey> releaseKey(List<Setting> settings) {
         return new NodeConfigParser(settings)
                 .get(SettingKey.UPGRADE_KEY, setting -> ReleaseKey.read(setting, path(setting)));
+    }
+
+    static RebootCommand rebootCommand(List<Setting> settings) {
+        return new RebootCommand(new NodeConfigParser(settings)
+                .get(SettingKey.REBOOT_COMMAND, Setting::value)
+                .orElse("shutdown -r now"));
     }
 
     /**

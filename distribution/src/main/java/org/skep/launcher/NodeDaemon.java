@@ -17,6 +17,7 @@ import org.osgi.framework.BundleException;
 import org.skep.api.node.Daemon;
 import org.skep.api.node.DaemonInstance;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.node.RebootCommand;
 import org.skep.api.node.SkepVersions;
 import org.skep.api.runtime.NodeRuntime;
 import org.slf4j.Logger;
@@ -68,7 +69,7 @@ final class NodeDaemon implements Daemon {
      * Runs until the OSGi framework stops, and returns the exit status. On a signal, a shutdown hook stops the
      * framework.
      */
-    int run() {
+    int run(RebootCommand rebootCommand) {
         StateDirectory state = StateDirectory.open(config.stateDir());
         Logging.start(state.directory("log"), config.logLevel());
         System.setOut(LoggingOutputStream.into(LoggerFactory.getLogger("stdout")));
@@ -88,6 +89,7 @@ final class NodeDaemon implements Daemon {
                     new BundleCache(state.directory("cache").resolve("osgi")),
                     state.path().resolve("bundles"));
             framework.register(NodeConfig.class, config);
+            framework.register(RebootCommand.class, rebootCommand);
             framework.register(Daemon.class, this);
             framework.register(
                     DaemonInstance.class, new DaemonInstance(UUID.randomUUID().toString()));

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.node.RebootCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -75,6 +76,7 @@ public final class Skepd {
         List<Setting> settings = flags.appendTo(fileSettings);
         NodeConfig config = NodeConfigParser.of(version, settings);
         Optional<ReleaseKey> releaseKey = NodeConfigParser.releaseKey(settings);
+        RebootCommand rebootCommand = NodeConfigParser.rebootCommand(settings);
         Distribution distribution = Distribution.at(home);
         if (flags.check()) {
             out.println("skepd " + version);
@@ -89,7 +91,7 @@ public final class Skepd {
                 releaseKey,
                 arguments,
                 restarter);
-        return new NodeDaemon(config, distribution, versions, restarter, out, err).run();
+        return new NodeDaemon(config, distribution, versions, restarter, out, err).run(rebootCommand);
     }
 
     private static String version() {

@@ -109,6 +109,10 @@ class ArchitectureIT {
                             "shell",
                             "template")),
             Map.entry("org.skep.provisioning", Set.of("protocol", "api", "control", "shell")),
+            Map.entry("org.skep.doctor", Set.of("api", "control", "shell")),
+            Map.entry(
+                    "org.skep.reboot",
+                    Set.of("protocol", "api", "store", "control", "control.server", "agent", "shell")),
             Map.entry("org.skep.alerts", Set.of("api")),
             Map.entry("org.skep.history", Set.of("api")),
             Map.entry("org.skep.ingress", Set.of("api")),

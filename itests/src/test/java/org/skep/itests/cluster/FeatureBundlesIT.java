@@ -39,6 +39,8 @@ class FeatureBundlesIT {
             Map.entry("org.skep.compose.projects", "compose ls"),
             Map.entry("org.skep.provisioning", "node rm --wipe host2"),
             Map.entry("org.skep.builds", "stack deploy --build shop -"),
+            Map.entry("org.skep.doctor", "doctor"),
+            Map.entry("org.skep.reboot", "node reboot --all --dry-run"),
             Map.entry("org.skep.git", "stack sync shop"),
             Map.entry("org.skep.releases", "service promote db"),
             Map.entry("org.skep.history", "service top --history db"),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,11 @@ class FullDiskIT {
             SwarmFixture.eventually(full + " reports the full disk", () -> {
                 // Fill the disk on each attempt, because store.db frees its space when its own write fails.
                 full.fillDisk();
+                // The log has allocated space ahead, which small writes would fill only after minutes.
+                others.get(0)
+                        .skepd()
+                        .shell()
+                        .run("config create " + UUID.randomUUID() + " -", "x".repeat(300_000), SwarmFixture.TIMEOUT);
                 return diskErrors(full).size() > before;
             });
             writers.awaitProgress();

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.cluster.support.RebootingHosts;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHosts;
 
@@ -21,7 +22,7 @@ class ServicesIT {
 
     @BeforeAll
     static void createSwarm() {
-        hosts.all().forEach(host -> host.skepd().options("--runtime", "docker"));
+        hosts.all().forEach(RebootingHosts::configure);
         swarm = SwarmFixture.of(hosts.all(), List.of());
     }
 
@@ -43,6 +44,14 @@ class ServicesIT {
 
     @Nested
     @Order(3)
+    class Maintenance extends MaintenanceCases {
+        Maintenance() {
+            super(ServicesIT.hosts, ServicesIT.swarm);
+        }
+    }
+
+    @Nested
+    @Order(4)
     class Orchestration extends OrchestrationCases {
         Orchestration() {
             super(ServicesIT.hosts, ServicesIT.swarm);

@@ -259,14 +259,16 @@ class WorkersIT {
 
     @Test
     void tasksKeepRunningWhileManagersAreUnreachable() {
+        swarm.skep("swarm update --dispatcher-heartbeat 2s");
         swarm.managers().forEach(VirtualHost::unplug);
-        // Longer than the heartbeat timeout. A shorter heartbeat period would expire before the leader steps down.
-        worker.run("sleep", "17");
+        // Longer than the heartbeat timeout.
+        worker.run("sleep", "8");
         assertThat(countProcesses()).isEqualTo(REPLICAS);
         swarm.managers().forEach(VirtualHost::plugIn);
 
         awaitOneProcessForEachTask();
         assertThat(swarm.awaitRunning("work", REPLICAS)).isEqualTo(before);
+        swarm.skep("swarm update --dispatcher-heartbeat 5s");
     }
 
     @Test

@@ -98,6 +98,12 @@ public final class HostEngine {
 
     /** Restarts the engine as a service manager would, which also stops its containers. */
     public void restart() {
+        stop();
+        launch();
+        awaitReady();
+    }
+
+    public void stop() {
         ProcessRunner.run(List.of("kill", "-s", "TERM", Long.toString(pid()))).expectSuccess();
         try {
             process.waitFor();
@@ -105,8 +111,6 @@ public final class HostEngine {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
-        launch();
-        awaitReady();
     }
 
     /** Suspends the engine until {@link #thaw}. Its containers keep running. */

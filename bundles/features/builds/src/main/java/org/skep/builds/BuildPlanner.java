@@ -29,10 +29,13 @@ final class BuildPlanner {
     private final BuildOverrides overrides;
 
     /** The finished steps in build order, by definition. */
-    private final Map<Build, BuildStep> steps = new LinkedHashMap<>();
+    private final Map<Definition, BuildStep> steps = new LinkedHashMap<>();
 
     /** The selected services and their dependencies. The images of other services must keep their tags. */
     private final Set<String> needed = new HashSet<>();
+
+    /** Services with equal definitions share one build. */
+    private record Definition(Build build, String platform) {}
 
     /** @param services all services of the project, by key */
     BuildPlanner(Map<String, Service> services, BuildHost host, NodeImages engine, BuildOverrides overrides) {
@@ -78,6 +81,19 @@ final class BuildPlanner {
         return services.get(key).build().orElseThrow();
     }
 
+    private Definition definition(String key) {
+        return new Definition(section(key).withoutTags(), platform(key));
+    }
+
+    /** Returns the service's {@code platform}, or an empty string for the platform of the engine. */
+    private String platform(String key) {
+        return services.get(key).spec().getTask().getPlacement().getPlatformsList().stream()
+                .filter(platform -> !platform.getArchitecture().isEmpty())
+                .map(platform -> platform.getOs() + "/" + platform.getArchitecture())
+                .findFirst()
+                .orElse("");
+    }
+
     private List<String> tags(String key) {
         return Stream.concat(host.imageNames(key).stream(), section(key).tags().stream())
                 .toList();
@@ -89,7 +105,7 @@ final class BuildPlanner {
     }
 
     private void visit(String key, List<String> chain) {
-        Build definition = section(key).withoutTags();
+        Definition definition = definition(key);
         if (steps.containsKey(definition)) {
             return;
         }
@@ -99,7 +115,7 @@ final class BuildPlanner {
         }
         List<String> members = builtServices()
                 .filter(other ->
-                        needed.contains(other) && section(other).withoutTags().equals(definition))
+                        needed.contains(other) && definition(other).equals(definition))
                 .toList();
         List<String> tags = members.stream()
                 .flatMap(member -> tags(member).stream())
@@ -112,12 +128,12 @@ final class BuildPlanner {
         removeImages(baseImages, tags);
         List<String> dependencies = builtServices()
                 .filter(other -> removeImages(baseImages, tags(other))
-                        || definition.contexts().containsValue(Build.SERVICE_CONTEXT + other))
+                        || section(key).contexts().containsValue(Build.SERVICE_CONTEXT + other))
                 .toList();
 
         needed.addAll(dependencies);
         dependencies.forEach(dependency -> visit(dependency, path));
-        boolean pull = definition.pull() || overrides.pull();
+        boolean pull = section(key).pull() || overrides.pull();
         // The builder would also try to pull the project's own images.
         ImageBuild build = toImageBuild(key, tags, pull && dependencies.isEmpty());
         steps.put(definition, new BuildStep(members, build, dependencies, baseImages, pull));
@@ -157,7 +173,8 @@ final class BuildPlanner {
                 pull,
                 contexts,
                 secrets,
-                secretFiles());
+                secretFiles(),
+                platform(key));
     }
 
     private String additionalContext(String key, String context) {

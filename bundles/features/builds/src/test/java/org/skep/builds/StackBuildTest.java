@@ -140,6 +140,18 @@ class StackBuildTest {
     }
 
     @Test
+    void buildsForThePlatformOfEachService() throws IOException {
+        Files.writeString(directory.resolve("compose.yaml"), """
+                services:
+                  web: {build: ., platform: linux/arm64}
+                  worker: {build: .}
+                """);
+        deploy("--build shop");
+
+        assertThat(engine.built).extracting(build -> build.platform()).containsExactly("linux/arm64", "");
+    }
+
+    @Test
     void pinsTheBuiltImageInPreStartSteps() throws IOException {
         Files.writeString(directory.resolve("compose.yaml"), """
                 services:

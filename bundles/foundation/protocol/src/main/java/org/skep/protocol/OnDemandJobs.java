@@ -1,6 +1,5 @@
 package org.skep.protocol;
 
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -9,12 +8,45 @@ import java.util.Optional;
  */
 public final class OnDemandJobs {
 
+    private static final String ON_DEMAND = "skep.on-demand";
+
     private OnDemandJobs() {}
 
     public static boolean isOnDemand(ServiceSpec spec) {
-        Map<String, String> labels = spec.getAnnotations().getLabelsMap();
         return (spec.hasReplicatedJob() || spec.hasGlobalJob())
-                && (!labels.getOrDefault("skep.schedule", "").isBlank() || "true".equals(labels.get("skep.on-demand")));
+                && (hasSchedule(spec)
+                        || spec.getAnnotations()
+                                .getLabelsOrDefault(ON_DEMAND, "")
+                                .equals("true"));
+    }
+
+    private static boolean hasSchedule(ServiceSpec spec) {
+        return !spec.getAnnotations().getLabelsOrDefault("skep.schedule", "").isBlank();
+    }
+
+    public static boolean isSuspended(ServiceSpec spec) {
+        return spec.getAnnotations()
+                .getLabelsOrDefault("skep.schedule.suspend", "")
+                .equals("true");
+    }
+
+    /** Returns whether the change would start the job at once, only because the job's schedule is removed. */
+    public static boolean losesSchedule(ServiceSpec before, ServiceSpec after) {
+        return isOnDemand(before)
+                && hasSchedule(before)
+                && !isOnDemand(after)
+                && !before.getAnnotations().containsLabels(ON_DEMAND)
+                && !after.getAnnotations().containsLabels(ON_DEMAND);
+    }
+
+    /** Returns the changed specification, as an on-demand job if the job {@linkplain #losesSchedule loses its schedule}. */
+    public static ServiceSpec withoutUnintendedRun(ServiceSpec before, ServiceSpec after) {
+        if (!losesSchedule(before, after)) {
+            return after;
+        }
+        ServiceSpec.Builder changed = after.toBuilder();
+        changed.getAnnotationsBuilder().putLabels(ON_DEMAND, "true");
+        return changed.build();
     }
 
     /** Returns the newest run that has not ended. */

@@ -48,4 +48,10 @@ public final class ServiceDefaults {
         }
         return full.build();
     }
+
+    /** Returns whether a new task starts before the old task stops. Only one task at a time can have a static address. */
+    public static boolean startsFirst(UpdateConfig config, ServiceSpec spec) {
+        return config.getOrder() == UpdateConfig.UpdateOrder.START_FIRST
+                && spec.getTask().getNetworksList().stream().allMatch(network -> network.getAddressesCount() == 0);
+    }
 }

@@ -26,6 +26,9 @@ public interface Consensus {
      */
     CompletionStage<Void> barrier();
 
+    /** Asks another manager to become the leader, as soon as one has all entries. Does nothing on a follower. */
+    default void transferLeadership() {}
+
     /**
      * Promotes a learner to a voter. Membership changes run one at a time.
      *

@@ -3,6 +3,8 @@ package org.skep.dispatcher;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
@@ -96,7 +98,7 @@ public final class LeaderDispatcher implements Dispatcher, LogBroker, NodeReques
         volumes = new VolumeStatusWriter(store);
         RemoteProbes remote = new RemoteProbes(membership.nodeId(), this::managers, () -> connections);
         sessions = new SessionRegistry(
-                store, topology, logs, new HostFailureDetector(hostProbe.orElse(probe), remote), this::managers);
+                store, topology, logs, new HostFailureDetector(hostProbe.orElse(probe), remote), this::managers, this::barrier);
         sessionHandler = new RemoteSessionHandler(loop, store, sessions, logs);
         nodeRequests = new NodeRequests(store, loop, sessions);
     }
@@ -125,6 +127,10 @@ public final class LeaderDispatcher implements Dispatcher, LogBroker, NodeReques
 
     void unsetConsensus(Consensus value) {
         consensus = consensus.filter(present -> present != value);
+    }
+
+    private CompletionStage<Void> barrier() {
+        return consensus.map(Consensus::barrier).orElseGet(() -> CompletableFuture.completedStage(null));
     }
 
     private List<Member> managers() {

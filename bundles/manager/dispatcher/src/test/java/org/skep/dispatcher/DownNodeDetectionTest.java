@@ -41,6 +41,18 @@ class DownNodeDetectionTest extends RemoteSessionFixture {
     }
 
     @Test
+    void isolatedLeaderMarksNoNodeDown() {
+        open(daemon());
+        consensus.isolated = true;
+        loops.advance(Duration.ofSeconds(20));
+        assertThat(node("n3").getStatus().getState()).isNotEqualTo(State.DOWN);
+
+        consensus.isolated = false;
+        loops.advance(Duration.ofMinutes(1));
+        assertThat(node("n3").getStatus().getState()).isEqualTo(State.DOWN);
+    }
+
+    @Test
     void allowsThreePeriodsWhenHostIsReachable() {
         open(daemon());
         loops.advance(Duration.ofSeconds(14));

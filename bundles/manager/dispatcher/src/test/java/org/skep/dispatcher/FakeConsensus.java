@@ -6,12 +6,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.store.Consensus;
 
 /** A Raft group whose members and their reachability are set by the test. */
 public final class FakeConsensus implements Consensus {
 
     public List<Member> members = List.of();
+
+    /** Whether this manager cannot confirm its leadership. */
+    public boolean isolated;
 
     /** Runs on every call to {@link #status}. */
     Runnable onStatusCall = () -> {};
@@ -29,7 +34,9 @@ public final class FakeConsensus implements Consensus {
 
     @Override
     public CompletionStage<Void> barrier() {
-        return CompletableFuture.completedStage(null);
+        return isolated
+                ? CompletableFuture.failedStage(SkepException.state(ErrorCodes.NO_LEADER, "no quorum", ""))
+                : CompletableFuture.completedStage(null);
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.skep.orchestrator;
 
 import java.util.List;
 import org.skep.orchestrator.reaper.TaskReaper;
+import org.skep.orchestrator.replicated.DrainReconciler;
 import org.skep.orchestrator.replicated.TaskMover;
 import org.skep.orchestrator.restart.DelayedStartReconciler;
 import org.skep.orchestrator.update.PreStartReconciler;
@@ -24,6 +25,7 @@ final class OrchestratorLoop implements Reconciler {
         reconcilers = List.of(
                 new DelayedStartReconciler(store),
                 new TaskMover(store),
+                new DrainReconciler(store),
                 new PreStartReconciler(store),
                 new ServiceReconciler(store, updater),
                 // The constraint enforcer must follow the service reconciler, which starts the updates that the

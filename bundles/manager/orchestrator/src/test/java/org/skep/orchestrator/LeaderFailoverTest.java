@@ -18,6 +18,7 @@ import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.UpdateConfig;
 import org.skep.store.Kind;
 
 /** Tests how a new leader handles changes that occurred while there was no leader. */
@@ -47,7 +48,7 @@ class LeaderFailoverTest {
     @ParameterizedTest
     @CsvSource({"down", "drained", "deleted"})
     void replacesTasksOfUnavailableNodeImmediately(String event) {
-        swarm.create(replicated("web", 2));
+        swarm.create(replicated("web", 2).setUpdate(UpdateConfig.newBuilder().setParallelism(2)));
         swarm.node("n2");
         swarm.stopLeader();
         applyNodeEvent("n1", event);

@@ -1,6 +1,7 @@
 package org.skep.itests.cluster.support;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.itests.bench.HttpLoadClient;
 import org.skep.itests.hosts.BackgroundProcess;
@@ -15,7 +16,29 @@ public final class FaultySite {
             + " echo '[ $((RANDOM % 100)) -lt '$ERRORS' ] && echo Status: 500 Error; echo; echo '$VERSION >>$f;"
             + " chmod +x $f; exec httpd -f";
 
+    /** The arguments of {@code service create} for one replica that moves without downtime. */
+    public static final List<String> START_FIRST = List.of(
+            "--update-order=start-first",
+            "--health-cmd=wget -qO- 127.0.0.1" + PATH,
+            "--health-interval=1s",
+            "--health-retries=30",
+            "--stop-grace-period=1s",
+            "--env=ERRORS=0",
+            "busybox",
+            "sh",
+            "-c",
+            SCRIPT);
+
     private FaultySite() {}
+
+    /** Creates the service {@code web} from {@link #START_FIRST}, with a route. */
+    public static void createRouted(SwarmFixture swarm, String flags) {
+        String arguments = START_FIRST.stream()
+                .map(argument -> "'" + argument.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
+        swarm.skep("service create -d --name web --route " + NAME + ":80,tls=off " + flags + " " + arguments);
+        swarm.awaitRunning("web", 1);
+    }
 
     /** @param update the options under {@code x-skep.update} */
     public static String stack(int version, int errorPercent, String update) {

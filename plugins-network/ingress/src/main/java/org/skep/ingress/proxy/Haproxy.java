@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.skep.api.check.Program;
 import org.skep.api.file.DirectoryTree;
 import org.skep.api.file.IoReasons;
 import org.slf4j.Logger;
@@ -46,7 +47,11 @@ final class Haproxy {
     private final ProxyUpdater updater;
 
     Haproxy(ProxyFiles files) {
-        this(files, System.getenv().getOrDefault("PATH", "") + ":/usr/sbin:/usr/local/sbin");
+        this(files, defaultSearchPath());
+    }
+
+    static String defaultSearchPath() {
+        return System.getenv().getOrDefault("PATH", "") + ":/usr/sbin:/usr/local/sbin";
     }
 
     /** @param searchPath the directories that may contain the program, separated by colons */
@@ -167,17 +172,24 @@ final class Haproxy {
     }
 
     String findProgram() throws IOException {
-        return Stream.of(searchPath.split(":"))
-                .map(directory -> Path.of(directory, "haproxy"))
-                .filter(file -> file.isAbsolute() && Files.isExecutable(file))
-                .findFirst()
+        return findProgram(searchPath);
+    }
+
+    static String findProgram(String searchPath) throws IOException {
+        return Program.find("haproxy", searchPath)
                 .orElseThrow(() -> new IOException("haproxy is missing (package haproxy, version 2.6 or later)"))
+                .file()
                 .toString();
     }
 
     private void requireSupported(String program) throws IOException, InterruptedException {
         run(List.of(program, "-v"));
-        Matcher version = UNSUPPORTED_VERSION.matcher(Files.readString(files.log(), StandardCharsets.ISO_8859_1));
+        requireSupported(program, Files.readString(files.log(), StandardCharsets.ISO_8859_1));
+    }
+
+    /** @param output the output of {@code haproxy -v} */
+    static void requireSupported(String program, String output) throws IOException {
+        Matcher version = UNSUPPORTED_VERSION.matcher(output);
         if (version.find()) {
             throw new IOException(
                     program + " has version " + version.group(1) + " (install version 2.6 or later, except 3.1.0)");

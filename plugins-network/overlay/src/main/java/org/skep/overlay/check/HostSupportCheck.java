@@ -118,7 +118,13 @@ public final class HostSupportCheck implements HostNetworking {
         }
     }
 
-    private synchronized boolean isDocker() {
+    /** Returns the unmet requirements, including a requirement that was lost after the driver had started. */
+    List<String> checkNow() {
+        List<String> missing = missingRequirements();
+        return missing.isEmpty() ? missingRequirements : missing;
+    }
+
+    synchronized boolean isDocker() {
         return runtime != null && runtime.name().equals("docker");
     }
 

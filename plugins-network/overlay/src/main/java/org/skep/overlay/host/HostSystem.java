@@ -47,4 +47,13 @@ public interface HostSystem {
 
     /** Returns the MTU of the interface that has the address, or empty if no interface has it. */
     Optional<Integer> mtu(Cidr address);
+
+    /** Returns the MTU between the hosts. Behind NAT, no interface has the data path address. */
+    default int underlayMtu(Optional<Cidr> dataAddress) {
+        return dataAddress.flatMap(this::mtu).or(this::defaultRouteMtu).orElse(DEFAULT_MTU);
+    }
+
+    default Optional<Integer> defaultRouteMtu() {
+        return Optional.empty();
+    }
 }

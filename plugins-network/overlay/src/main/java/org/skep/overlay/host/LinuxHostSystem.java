@@ -170,6 +170,21 @@ public final class LinuxHostSystem implements HostSystem {
         }
     }
 
+    /** The columns of the file are the interface, the destination, and others. The preferred route comes first. */
+    @Override
+    public Optional<Integer> defaultRouteMtu() {
+        Optional<String> name = lines(Path.of("/proc/net/route")).stream()
+                .filter(line -> line.matches("\\S+\\s+0{8}\\s.*"))
+                .map(line -> line.split("\\s", 2)[0])
+                .findFirst();
+        try {
+            NetworkInterface link = name.isPresent() ? NetworkInterface.getByName(name.get()) : null;
+            return link == null ? Optional.empty() : Optional.of(link.getMTU());
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
     @Override
     public Optional<Integer> mtu(Cidr address) {
         try {

@@ -57,7 +57,7 @@ public final class OverlayLinks {
 
     /** Returns the MTU for tasks on the network. */
     public int mtu(OverlayNetwork overlay, Optional<Cidr> dataAddress) {
-        int underlayMtu = dataAddress.flatMap(host::mtu).orElse(HostSystem.DEFAULT_MTU);
+        int underlayMtu = host.underlayMtu(dataAddress);
         int overhead = overlay.boundToWireGuard() ? VXLAN_OVERHEAD + WireGuard.OVERHEAD : VXLAN_OVERHEAD;
         return overlay.mtu().orElse(Math.min(underlayMtu, MAX_MTU) - overhead);
     }

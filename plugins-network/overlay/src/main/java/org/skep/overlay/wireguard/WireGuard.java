@@ -162,7 +162,7 @@ public final class WireGuard {
         // With the underlay's MTU, a full-size packet of the ingress network is sent in fragments. With a smaller MTU,
         // the packet would be lost, because the ICMP error of the VXLAN interface does not pass through NAT.
         host.run(
-                "link set " + HostSystem.WIREGUARD_LINK + " mtu " + underlayMtu.orElse(HostSystem.DEFAULT_MTU) + " up\n"
+                "link set " + HostSystem.WIREGUARD_LINK + " mtu " + host.underlayMtu(Optional.of(address)) + " up\n"
                         // Behind NAT, no real interface has the data path address that other hosts send to, so add that
                         // address here.
                         + "addr replace " + (underlayMtu.isPresent() ? PLACEHOLDER_ADDRESS : address.hostAddress())

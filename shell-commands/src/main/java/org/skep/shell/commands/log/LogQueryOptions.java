@@ -55,7 +55,7 @@ public final class LogQueryOptions {
     }
 
     /** Parses the value of {@code --tail}. */
-    static final class TailConverter implements ITypeConverter<Long> {
+    public static final class TailConverter implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
             return NumberParser.tail(text);

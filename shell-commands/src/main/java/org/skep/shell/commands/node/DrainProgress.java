@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
@@ -21,6 +23,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.protocol.placement.SlotHealth;
 import org.skep.protocol.value.GoDuration;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.shell.commands.listing.NaturalOrder;
@@ -29,7 +32,7 @@ import org.skep.shell.commands.progress.ProgressLine;
 import org.skep.shell.commands.progress.WaitLoop;
 import org.skep.shell.commands.volume.MoveProgressLine;
 
-/** Waits until a drained node has no tasks and its volumes have moved, and shows the progress. */
+/** Waits until the tasks and volumes of a drained node have moved and the replacements run, and shows the progress. */
 record DrainProgress(Control control, InstantSource clock, Session session) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -38,13 +41,14 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
     /**
      * @param node the node as the drain has stored it
      * @param name the node's name as the user typed it
-     * @throws SkepException {@code NOT_DRAINED} if a volume cannot move, or tasks remain after {@code timeout}
+     * @param tasks the tasks that were on the node before the drain
+     * @throws SkepException {@code NOT_DRAINED} if a task or a volume cannot move, or after {@code timeout}
      * @throws StillRunning if the user interrupts the wait
      */
-    void await(Node node, String name, Optional<Duration> timeout) throws InterruptedException {
+    void await(Node node, String name, List<Task> tasks, Optional<Duration> timeout) throws InterruptedException {
         ProgressDisplay display = ProgressDisplay.forSession(session);
         IntSummaryStatistics taskCounts = new IntSummaryStatistics();
-        State state = WaitLoop.every(POLL_INTERVAL, () -> read(node, name))
+        State state = WaitLoop.every(POLL_INTERVAL, () -> read(node, name, tasks))
                 .deadline(clock, timeout.map(clock.instant()::plus).orElse(Instant.MAX))
                 .progress(current -> {
                     taskCounts.accept(current.remaining().size());
@@ -65,32 +69,87 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
                             + GoDuration.print(timeout.orElseThrow()),
                     "the node is still draining");
         }
+        for (SlotHealth slot : state.slots()) {
+            if (slot.state() == SlotHealth.State.STARTING) {
+                throw SkepException.state(
+                        "NOT_DRAINED",
+                        "node " + name + " has no tasks, but " + slot.reason() + " after "
+                                + GoDuration.print(timeout.orElseThrow()),
+                        "see \"service ps\"");
+            }
+            session.err().println("WARNING! After the drain, " + slot.reason());
+        }
         warnAboutData(node.getId(), name, state.volumes());
     }
 
-    private record State(List<Task> remaining, List<Volume> volumes, List<Volume> moving) {
+    /** @param slots the slots that had a task on the node, and are not healthy yet */
+    private record State(List<Task> remaining, List<Volume> volumes, List<Volume> moving, List<SlotHealth> slots) {
         boolean isDrained() {
-            return remaining.isEmpty() && moving.isEmpty();
+            return remaining.isEmpty()
+                    && moving.isEmpty()
+                    && slots.stream().noneMatch(slot -> slot.state() == SlotHealth.State.STARTING);
         }
     }
 
-    private State read(Node node, String name) {
+    private State read(Node node, String name, List<Task> tasks) {
         List<Task> remaining = remainingTasks(node.getId());
         List<Volume> volumes = control.volumes().list();
         List<Volume> moving = volumes.stream()
                 .filter(volume -> (VolumeLocations.isMoving(volume) || awaitsRetry(volume.getMove()))
                         && volume.getMove().getFromNodeId().equals(node.getId()))
                 .toList();
+        List<SlotHealth> slots = remaining.isEmpty() ? unhealthySlots(tasks) : List.of();
         // Other moves finish first, so that the error describes the final state.
         if (moving.isEmpty() && !node.getSpec().getForceDrain()) {
             requireNoFailedMove(node.getId(), name, volumes);
+            requireNoFailedReplacement(name, remaining, slots);
         }
-        return new State(remaining, volumes, moving);
+        return new State(remaining, volumes, moving, slots);
+    }
+
+    private List<SlotHealth> unhealthySlots(List<Task> tasks) {
+        Map<String, Set<Long>> slotsByService = tasks.stream()
+                .filter(task -> task.getDesiredStateValue() <= TaskState.RUNNING_VALUE)
+                .collect(Collectors.groupingBy(
+                        Task::getServiceId, Collectors.mapping(Task::getSlot, Collectors.toSet())));
+        return control.services().list().stream()
+                .filter(service -> service.getSpec().hasReplicated() && slotsByService.containsKey(service.getId()))
+                .flatMap(service -> control.tasks().ofService(service.getId()).stream()
+                        .filter(task -> slotsByService.get(service.getId()).contains(task.getSlot()))
+                        .collect(Collectors.groupingBy(Task::getSlot))
+                        .values()
+                        .stream()
+                        .map(slot -> SlotHealth.of(service, slot, clock.instant())))
+                .filter(slot -> slot.state() != SlotHealth.State.HEALTHY)
+                .toList();
+    }
+
+    private static void requireNoFailedReplacement(String name, List<Task> remaining, List<SlotHealth> slots) {
+        for (Task task : remaining) {
+            if (task.hasDrainFailure() && task.getDesiredStateValue() <= TaskState.RUNNING_VALUE) {
+                throw SkepException.state(
+                        "NOT_DRAINED",
+                        "cannot drain node " + name + ": task " + TaskNames.of(task) + " cannot move: "
+                                + task.getDrainFailure().getError(),
+                        "the task keeps running; remove the cause and repeat the command, or add --force to stop the task");
+            }
+        }
+        for (SlotHealth slot : slots) {
+            if (slot.state() == SlotHealth.State.FAILED) {
+                throw SkepException.state(
+                        "NOT_DRAINED",
+                        "node " + name + " has no tasks, but " + slot.reason(),
+                        "see \"service ps\", or make the node active again");
+            }
+        }
     }
 
     private static List<ProgressLine> lines(String name, State state, int total) {
         String line =
                 state.remaining().size() + " of " + total + (total == 1 ? " task" : " tasks") + " still on " + name;
+        if (state.remaining().isEmpty() && state.moving().isEmpty()) {
+            line = "waiting until the replacements are healthy";
+        }
         return Stream.concat(
                         Stream.of(new ProgressLine(name, line, line)),
                         state.moving().stream()

@@ -2,6 +2,7 @@ package org.skep.shell.commands.node;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -16,6 +17,7 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
+import org.skep.protocol.Task;
 import org.skep.protocol.value.GoDuration;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.value.ValueErrors;
@@ -33,14 +35,14 @@ import picocli.CommandLine.Spec;
 @Needs(Permission.MANAGE_NODES)
 @Command(
         name = "drain",
-        description = {"Drain a node", "Its tasks move to other nodes with their volumes, and it receives no new tasks."
+        description = {"Drain a node", "The node's tasks move to other nodes in their update order, with their volumes. The node receives no new tasks."
         })
 public final class NodeDrain implements ShellCommand {
 
     @Parameters(paramLabel = "NODE", description = "Node host name or ID", completionCandidates = NodeNames.class)
     private String node;
 
-    @Option(names = "--wait", description = "Wait until the tasks and their volumes have moved")
+    @Option(names = "--wait", description = "Wait until the tasks and their volumes have moved, and the replacements are healthy")
     private boolean wait;
 
     @Option(
@@ -52,7 +54,7 @@ public final class NodeDrain implements ShellCommand {
 
     @Option(
             names = {"-f", "--force"},
-            description = "Stop the tasks whose volumes cannot move")
+            description = "Stop the tasks at once, and also the tasks whose volumes cannot move")
     private boolean force;
 
     private final Control control;
@@ -79,15 +81,16 @@ public final class NodeDrain implements ShellCommand {
         if (timeout != null && !wait) {
             throw new ParameterException(command.commandLine(), "--timeout requires --wait");
         }
+        List<Task> tasks = wait ? control.tasks().onNode(control.nodes().get(node).getId()) : List.of();
         Node drained = NodeEdits.update(control, node, spec -> spec.setAvailability(NodeSpec.Availability.DRAIN)
                 .setForceDrain(force || spec.getForceDrain()));
         if (wait) {
-            new DrainProgress(control, clock, session).await(drained, node, Optional.ofNullable(timeout));
+            new DrainProgress(control, clock, session).await(drained, node, tasks, Optional.ofNullable(timeout));
         }
         return Outcome.text(node);
     }
 
-    static final class TimeoutConverter implements ITypeConverter<Duration> {
+    public static final class TimeoutConverter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
             return ValueErrors.parse(GoDuration::parse, text);

@@ -1,6 +1,8 @@
 package org.skep.shell.commands.node;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -12,6 +14,11 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Names;
+import org.skep.protocol.TaskNames;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.feature.NodeUninstaller;
@@ -44,7 +51,7 @@ public final class NodeRm implements ShellCommand {
     @Option(
             names = "--wipe",
             description =
-                    "First uninstall Skep and delete its tasks and data on the host (only for nodes from 'node create')")
+                    "First uninstall Skep and delete its tasks and state on the host (only for nodes from 'node create')")
     private boolean wipe;
 
     @Mixin
@@ -62,11 +69,10 @@ public final class NodeRm implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         if (wipe) {
-            String warning = "This deletes the data of local volumes on " + String.join(", ", nodes) + ".";
             return features.call(
                     NodeUninstaller.class,
                     "node rm --wipe",
-                    uninstaller -> force || new Confirmation(session).confirm(warning)
+                    uninstaller -> force || new Confirmation(session).confirm(wipeWarning())
                             ? uninstaller.uninstall(nodes, ssh, session)
                             : Outcome.done());
         }
@@ -74,5 +80,27 @@ public final class NodeRm implements ShellCommand {
             control.nodes().remove(node, force);
             return Outcome.text(node);
         });
+    }
+
+    private String wipeWarning() {
+        List<String> lines = new ArrayList<>(List.of("This uninstalls Skep from " + String.join(", ", nodes)
+                + ". The volumes of the Docker Engine remain there; those of the process runtime are deleted."));
+        List<Volume> volumes = control.volumes().list();
+        for (String reference : nodes) {
+            String id = control.nodes().getForRemoval(reference).getId();
+            List<String> affected = Stream.concat(
+                            volumes.stream()
+                                    .filter(volume -> VolumeLocations.isCurrentOn(volume, id))
+                                    .map(volume -> "the data of volume " + Names.of(volume)),
+                            control.tasks().onNode(id).stream()
+                                    .filter(task -> task.getStatus().getState() == TaskState.RUNNING)
+                                    .map(task -> "the running task " + TaskNames.of(task)))
+                    .toList();
+            if (!affected.isEmpty()) {
+                lines.add("Node " + reference + " has " + String.join(", ", affected)
+                        + ". To move them first, run \"node drain --wait " + reference + "\".");
+            }
+        }
+        return String.join("\n", lines);
     }
 }

@@ -3,9 +3,11 @@ package org.skep.shell.commands.stack;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.control.Stacks;
+import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackChange.Action;
@@ -46,9 +48,23 @@ public final class StackChanges {
 
     public static void printWarnings(List<StackChange> changes, Session session) {
         changes.stream()
-                .map(StackChange::getWarning)
+                .flatMap(change -> Stream.of(change.getWarning(), jobWarning(change)))
                 .filter(warning -> !warning.isEmpty())
                 .forEach(warning -> session.err().println("WARNING! " + warning));
+    }
+
+    private static String jobWarning(StackChange change) {
+        if (change.getAction() != Action.UPDATE) {
+            return "";
+        }
+        if (OnDemandJobs.losesSchedule(change.getBefore(), change.getAfter())) {
+            return "job " + change.getName() + " has no schedule any more, so it runs like any other job of the stack;"
+                    + " to prevent that, set x-skep.on-demand";
+        }
+        return OnDemandJobs.isSuspended(change.getBefore()) && !OnDemandJobs.isSuspended(change.getAfter())
+                ? "the schedule of job " + change.getName() + " was suspended, and is resumed; to keep it suspended,"
+                        + " set x-skep.schedule.suspend"
+                : "";
     }
 
     /** Returns one line for each changed object, in Docker's format. */

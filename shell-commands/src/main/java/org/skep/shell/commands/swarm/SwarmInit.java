@@ -5,6 +5,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
@@ -14,6 +15,7 @@ import org.skep.control.Swarm;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.ClusterSpec;
+import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.node.NodeAvailability;
 import org.skep.shell.commands.value.NumberParser;
 import org.skep.shell.commands.value.ValueErrors;
@@ -100,7 +102,7 @@ public final class SwarmInit implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         clusterFlags.check();
-        String nodeId = forceNewCluster ? recover() : create();
+        String nodeId = forceNewCluster ? recover(session) : create();
         return new Outcome.Text(JoinInstructions.forFirstManager(
                 "Swarm initialized: current node (" + nodeId + ") is now a manager.", control));
     }
@@ -130,7 +132,7 @@ public final class SwarmInit implements ShellCommand {
                 dataPathPort));
     }
 
-    private String recover() throws InterruptedException {
+    private String recover(Session session) throws InterruptedException {
         if (clusterFlags.isAnySet()
                 || availability != null
                 || dataPathPort != 0
@@ -139,7 +141,37 @@ public final class SwarmInit implements ShellCommand {
             throw usageError(
                     "--force-new-cluster keeps the swarm's settings and can only be combined with address flags");
         }
+        confirmIfOtherManagersRun(session);
         return swarm.forceNewCluster(addresses.addresses());
+    }
+
+    /** Scripts get only the warning, because they cannot answer. */
+    private void confirmIfOtherManagersRun(Session session) throws InterruptedException {
+        List<String> running = runningManagers();
+        if (running.isEmpty()) {
+            return;
+        }
+        String warning = "Other managers are running: " + String.join(", ", running)
+                + ". If they have a quorum, there will be two swarms. Stop skepd there first.";
+        if (!session.typed()) {
+            session.err().println("WARNING! " + warning);
+        } else if (!new Confirmation(session).confirm(warning)) {
+            throw SkepException.user("CANCELLED", "swarm init has been cancelled", "");
+        }
+    }
+
+    private List<String> runningManagers() {
+        try {
+            return control.clusters().managers().getManagersList().stream()
+                    .filter(manager -> manager.getReachable()
+                            && !manager.getNodeId().equals(swarm.membership().nodeId()))
+                    .map(manager -> manager.getHostname().isEmpty() ? manager.getAddress() : manager.getHostname())
+                    .sorted()
+                    .toList();
+        } catch (SkepException e) {
+            // The recovery must also work if Raft does not run. It reports its own errors.
+            return List.of();
+        }
     }
 
     private ParameterException usageError(String message) {

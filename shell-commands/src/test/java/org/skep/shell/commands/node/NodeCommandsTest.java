@@ -282,7 +282,9 @@ class NodeCommandsTest {
     void drainContinuesAfterInterrupt() {
         addTasks();
         control.leader.on(ControlGrpc.getListTasksOnNodeMethod(), request -> {
-            Thread.currentThread().interrupt();
+            if (control.nodes.get(0).getSpec().getAvailability() == NodeSpec.Availability.DRAIN) {
+                Thread.currentThread().interrupt();
+            }
             return TaskList.newBuilder().addAllTasks(control.tasks).build();
         });
         NodeDrain command = new NodeDrain(control);

@@ -414,6 +414,19 @@ class SwarmCommandsTest {
     }
 
     @Test
+    void forcingANewClusterWarnsAboutRunningManagers() {
+        control.cluster.status = threeManagers(Fakes.NODE, false, 1, true);
+        FakeSession terminal = new FakeSession().screen(80, 24).typing("n");
+        assertThatThrownBy(() -> CommandRunner.run(new SwarmInit(swarm, control), terminal, "--force-new-cluster"))
+                .hasMessage("swarm init has been cancelled");
+        assertThat(swarm.recovered).isNull();
+
+        init("--force-new-cluster");
+        assertThat(session.stderr()).contains("WARNING! Other managers are running: ", "host2");
+        assertThat(swarm.recovered).isNotNull();
+    }
+
+    @Test
     void statusReportsLostQuorum() {
         control.cluster.status = threeManagers("", true, 0, false);
         assertThat(status(new FakeSwarm().pending()))

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.skep.alerts.AlertSettings;
 import org.skep.api.alert.Condition;
@@ -49,7 +51,7 @@ public final class NodeConditions {
                 checkDown(name, node.manager() && noneMayFail, stuckServices.apply(node.id()));
             }
             if (node.drained()) {
-                checkDrain(name, view.drainFailures(node.id()));
+                checkDrain(name, node.id());
             }
             node.problem().ifPresent(problem -> {
                 String summary = "Node " + name + " cannot start tasks: " + problem;
@@ -82,12 +84,16 @@ public final class NodeConditions {
         conditions.add(new Condition(NODE_DOWN, name, Optional.empty(), Severity.CRITICAL, summary, DELAY));
     }
 
-    private void checkDrain(String name, Map<String, String> failures) {
-        failures.entrySet().stream().min(Map.Entry.comparingByKey()).ifPresent(first -> {
-            String summary = "The drain of node " + name + " cannot move volume " + first.getKey()
-                    + (failures.size() > 1 ? " and " + (failures.size() - 1) + " more" : "") + ": " + first.getValue();
+    private void checkDrain(String name, String nodeId) {
+        SortedMap<String, String> failures = new TreeMap<>();
+        view.drainFailures(nodeId).forEach((volume, error) -> failures.put("volume " + volume, error));
+        view.blockedTasks(nodeId).forEach((task, error) -> failures.put("task " + task, error));
+        if (!failures.isEmpty()) {
+            String summary = "The drain of node " + name + " cannot move " + failures.firstKey()
+                    + (failures.size() > 1 ? " and " + (failures.size() - 1) + " more" : "") + ": "
+                    + failures.get(failures.firstKey());
             conditions.add(warning("drain-blocked", name, summary, Duration.ZERO));
-        });
+        }
     }
 
     private void checkCapacity(ManagerHealth managers) {

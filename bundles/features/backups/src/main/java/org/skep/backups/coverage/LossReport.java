@@ -27,13 +27,19 @@ import org.skep.store.View;
 public record LossReport(View state, SwarmView plugin, Findings findings) {
 
     private static final String STATE = "state, images and plug-ins";
+    private static final String CHANGES_SINCE = "Changes since ";
 
     /** Uses the findings of the leader's last inspection. */
     public LossReport(View state, SwarmView plugin) {
         this(state, plugin, Findings.stored(plugin));
     }
 
-    public record Line(String data, Cell.State health, String loss, String details) {}
+    public record Line(String data, Cell.State health, String loss, String details) {
+
+        boolean lacksBackup() {
+            return health == Cell.State.BAD && !loss.startsWith(CHANGES_SINCE);
+        }
+    }
 
     public List<Line> lines() {
         Optional<SavedState> recorded = SavedState.newest(plugin);
@@ -123,7 +129,7 @@ public record LossReport(View state, SwarmView plugin, Findings findings) {
     }
 
     private static Line saved(String name, Instant time, String details, boolean doubtful) {
-        return new Line(name, doubtful ? Cell.State.BAD : Cell.State.GOOD, "Changes since " + time(time), details);
+        return new Line(name, doubtful ? Cell.State.BAD : Cell.State.GOOD, CHANGES_SINCE + time(time), details);
     }
 
     private static String describe(SavedState saved) {

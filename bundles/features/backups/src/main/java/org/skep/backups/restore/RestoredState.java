@@ -17,6 +17,7 @@ import org.skep.control.server.service.RollbackTarget;
 import org.skep.control.server.stack.StackMembers;
 import org.skep.control.server.volume.BackupTargets;
 import org.skep.pki.Blacklist;
+import org.skep.pki.JoinToken;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -115,8 +116,16 @@ public record RestoredState(BackupContent backup) {
         for (Node node : backup.objects().nodes().all()) {
             cluster = Blacklist.add(cluster, node, now);
         }
-        return cluster.toBuilder()
-                .setRestoreMode(rehearsal ? SwarmRestoreMode.REHEARSAL : SwarmRestoreMode.RESTORING)
+        Cluster.Builder restored = cluster.toBuilder();
+        if (rehearsal) {
+            // A token of the rehearsal must not admit a host to the running swarm, or the reverse.
+            byte[] roots = cluster.getRootCa().getCaCert().toByteArray();
+            restored.getRootCaBuilder()
+                    .getJoinTokensBuilder()
+                    .setManager(JoinToken.create(roots).text())
+                    .setWorker(JoinToken.create(roots).text());
+        }
+        return restored.setRestoreMode(rehearsal ? SwarmRestoreMode.REHEARSAL : SwarmRestoreMode.RESTORING)
                 .build();
     }
 

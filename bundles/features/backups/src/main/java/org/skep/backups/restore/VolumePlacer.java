@@ -19,6 +19,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.shell.commands.listing.DecimalSize;
@@ -54,7 +55,7 @@ public final class VolumePlacer {
         return view.nodes().all().stream()
                 .filter(node ->
                         VolumeNodes.isReady(node) && node.getSpec().getAvailability() == NodeSpec.Availability.ACTIVE)
-                .filter(node -> node.getDescription().getProblem().isEmpty())
+                .filter(NodeRules::isHealthy)
                 .toList();
     }
 

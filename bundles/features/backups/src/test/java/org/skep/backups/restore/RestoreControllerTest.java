@@ -17,6 +17,7 @@ import org.skep.backups.state.Restore;
 import org.skep.backups.state.Retention;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.GlobalService;
+import org.skep.protocol.JoinTokens;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
@@ -183,7 +184,10 @@ class RestoreControllerTest {
 
     @Test
     void rehearsalStaysARehearsal() throws InterruptedException {
+        JoinTokens tokens = swarm.view().cluster().orElseThrow().getRootCa().getJoinTokens();
         swarm = swarm.rebuild(1, true);
+        JoinTokens own = swarm.view().cluster().orElseThrow().getRootCa().getJoinTokens();
+        assertThat(List.of(own.getManager(), own.getWorker())).doesNotContain(tokens.getManager(), tokens.getWorker());
         swarm.join("host2");
 
         assertThat(swarm.runningData("web")).containsExactly("host1");

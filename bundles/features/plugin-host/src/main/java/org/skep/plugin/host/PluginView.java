@@ -28,6 +28,7 @@ import org.skep.protocol.Cluster;
 import org.skep.protocol.Names;
 import org.skep.protocol.Secret;
 import org.skep.protocol.Service;
+import org.skep.protocol.TaskNames;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.store.Capacity;
@@ -136,6 +137,14 @@ class PluginView implements SwarmView {
                 .failedVolumes(nodeId).stream()
                         .collect(Collectors.toUnmodifiableMap(
                                 Names::of, volume -> volume.getMove().getError()));
+    }
+
+    @Override
+    public Map<String, String> blockedTasks(String nodeId) {
+        return new DrainRules(view)
+                .blockedTasks(nodeId).stream()
+                        .collect(Collectors.toUnmodifiableMap(
+                                TaskNames::of, task -> task.getDrainFailure().getError(), (one, other) -> one));
     }
 
     @Override

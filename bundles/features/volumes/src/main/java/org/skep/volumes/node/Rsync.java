@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.api.check.Program;
 
 /** Builds the two rsync commands of a copy. Each command exchanges data with the other on its standard streams. */
 final class Rsync {
@@ -62,7 +63,7 @@ final class Rsync {
 
     /** @param searchPath a list of directories, as in {@code PATH} */
     static void requireInstalled(String searchPath) {
-        if (Stream.of(searchPath.split(":")).noneMatch(directory -> Files.isExecutable(Path.of(directory, "rsync")))) {
+        if (Program.find("rsync", searchPath).isEmpty()) {
             throw SkepException.state("RSYNC_MISSING", "rsync is not installed", "install the package rsync");
         }
     }

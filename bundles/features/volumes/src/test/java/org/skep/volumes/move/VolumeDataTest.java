@@ -21,7 +21,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.osgi.service.component.ComponentConstants;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.check.Finding;
 import org.skep.control.server.ManagerFixture;
+import org.skep.control.server.volume.UnusedDataCheck;
 import org.skep.control.server.volume.VolumeLockExpiry;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.control.server.volume.VolumeSearch;
@@ -29,6 +31,7 @@ import org.skep.control.server.volume.VolumeSurvey;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Node;
+import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
@@ -42,6 +45,7 @@ import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
+import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Store;
 import org.skep.store.loop.StoreLoop;
@@ -505,6 +509,30 @@ class VolumeDataTest {
                 () -> swarm.volumes.remove(RemoveVolumeRequest.newBuilder()
                         .setReference(swarm.volume().getId().substring(0, 2))
                         .build()));
+    }
+
+    @Test
+    void searchesANodeThatWasDownWhenItReturns() throws InterruptedException {
+        swarm.nodes.onStep = node -> {};
+        swarm.nodes.content.put("b", "other");
+        Node ready = swarm.store.view().nodes().get("b").orElseThrow();
+        Node.Builder down = ready.toBuilder();
+        down.getStatusBuilder().setState(NodeStatus.State.DOWN);
+        swarm.store.write(tx -> tx.update(down.build()));
+        assertThat(swarm.searched().volume().getLocationsList()).hasSize(1);
+
+        swarm.store.write(tx -> tx.update(
+                tx.nodes().get("b").orElseThrow().toBuilder().setStatus(ready.getStatus()).build()));
+        new VolumeSearch(swarm.store, swarm.nodes)
+                .changed(swarm.store.view(), List.of(new Change(Kind.NODE, "b", down.build(), ready)));
+
+        assertThat(swarm.volume().getUnsearchedNodeIdsList()).isEmpty();
+        assertThat(VolumeLocations.current(swarm.volume()))
+                .extracting(VolumeLocation::getNodeId)
+                .containsExactly("a");
+        assertThat(new UnusedDataCheck(swarm.manager.access).run())
+                .extracting(Finding::fix)
+                .containsExactly("To use that data, run \"volume update data --use-node host-b\".");
     }
 
     @Test

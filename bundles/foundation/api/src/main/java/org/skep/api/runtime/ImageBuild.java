@@ -22,6 +22,7 @@ import java.util.Set;
  * @param contexts additional contexts by name: a directory on this host, a URL, or {@code docker-image://IMAGE}
  * @param secrets the content of the build secrets, by ID
  * @param secretFiles files on this host that must not be in any context, because {@code COPY} would put them in a layer
+ * @param platform the platform of the image, such as {@code linux/arm64}
  */
 public record ImageBuild(
         List<String> tags,
@@ -39,7 +40,8 @@ public record ImageBuild(
         boolean pull,
         Map<String, String> contexts,
         Map<String, byte[]> secrets,
-        Set<String> secretFiles) {
+        Set<String> secretFiles,
+        String platform) {
 
     /** The prefix of an additional context that is an image. */
     public static final String IMAGE_CONTEXT = "docker-image://";
@@ -53,6 +55,44 @@ public record ImageBuild(
         contexts = Map.copyOf(contexts);
         secrets = Map.copyOf(secrets);
         secretFiles = Set.copyOf(secretFiles);
+    }
+
+    /** Creates a build for the platform of the engine. */
+    public ImageBuild(
+            List<String> tags,
+            String context,
+            String dockerfile,
+            String inline,
+            String target,
+            Map<String, String> args,
+            Map<String, String> labels,
+            Set<String> cacheFrom,
+            List<String> extraHosts,
+            String network,
+            long shmSize,
+            boolean fresh,
+            boolean pull,
+            Map<String, String> contexts,
+            Map<String, byte[]> secrets,
+            Set<String> secretFiles) {
+        this(
+                tags,
+                context,
+                dockerfile,
+                inline,
+                target,
+                args,
+                labels,
+                cacheFrom,
+                extraHosts,
+                network,
+                shmSize,
+                fresh,
+                pull,
+                contexts,
+                secrets,
+                secretFiles,
+                "");
     }
 
     /** Creates a build without additional contexts and secrets. */

@@ -1,5 +1,6 @@
 package org.skep.api.swarm;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -25,6 +26,12 @@ public interface NodeQueries {
      */
     <Q extends Record, R extends Record> Responses<R> send(NodeQuery<Q, R> query, Map<String, Q> requests)
             throws InterruptedException;
+
+    /** Like {@link #send(NodeQuery, Map)}, with a timeout of up to 30 seconds. */
+    default <Q extends Record, R extends Record> Responses<R> send(
+            NodeQuery<Q, R> query, Map<String, Q> requests, Duration timeout) throws InterruptedException {
+        return send(query, requests);
+    }
 
     /** Sends the same request to several nodes. */
     default <Q extends Record, R extends Record> Responses<R> send(

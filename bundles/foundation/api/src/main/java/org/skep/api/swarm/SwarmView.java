@@ -65,6 +65,11 @@ public interface SwarmView {
     /** Returns why the drain of a node cannot move a volume, by the volume's name; empty if no move has failed. */
     Map<String, String> drainFailures(String nodeId);
 
+    /** Returns why the drain of a node cannot replace a task, by the task's name; empty if no replacement has failed. */
+    default Map<String, String> blockedTasks(String nodeId) {
+        return Map.of();
+    }
+
     /** Returns the status of each volume that has a backup policy or a recorded backup run. */
     List<BackupInfo> backups();
 

@@ -2,6 +2,7 @@ package org.skep.node.lifecycle;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.skep.pki.NodeKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,11 +28,16 @@ final class RootExpiryMonitor {
         return warning;
     }
 
+    static Optional<String> warningFor(Instant expiry) {
+        return Optional.of("swarm's root certificate expires at " + expiry
+                        + ", and all node certificates expire with it: replace it with \"swarm ca --rotate\"")
+                .filter(text -> expiry.isBefore(Instant.now().plus(WARNING_PERIOD)));
+    }
+
     void check() {
         String newWarning = keys.rootExpiry()
-                .filter(expiry -> expiry.isBefore(Instant.now().plus(WARNING_PERIOD)))
-                .map(expiry -> "the swarm's root certificate expires at " + expiry
-                        + ", and all node certificates expire with it: replace it with \"swarm ca --rotate\"")
+                .flatMap(RootExpiryMonitor::warningFor)
+                .map("the "::concat)
                 .orElse("");
         if (!newWarning.equals(warning) && !newWarning.isEmpty()) {
             LOG.warn("{}", newWarning);

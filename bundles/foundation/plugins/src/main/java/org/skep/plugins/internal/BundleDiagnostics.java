@@ -31,6 +31,15 @@ public final class BundleDiagnostics {
         requirements = new BundleRequirements(context.getBundle(0).adapt(FrameworkWiring.class), bundle -> true);
     }
 
+    /** Like {@link #diagnose}, without waiting components. Many components wait for a role that the node does not have. */
+    List<String> faults(Bundle bundle) {
+        return diagnose(bundle).stream().filter(BundleDiagnostics::isFault).toList();
+    }
+
+    static boolean isFault(String line) {
+        return !line.matches("\\S+ is (waiting for .*|disabled)");
+    }
+
     /** Returns one line per problem. */
     List<String> diagnose(Bundle bundle) {
         List<String> lines = new ArrayList<>();

@@ -2,6 +2,7 @@ package org.skep.plugins.internal;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -139,6 +140,7 @@ public final class LocalPlugins implements Plugins {
         return Stream.concat(
                         Arrays.stream(context.getBundles()).flatMap(bundle -> diagnostics.diagnose(bundle).stream()),
                         deployDirectory.rejections().stream())
+                .sorted(Comparator.comparing(line -> !BundleDiagnostics.isFault(line)))
                 .toList();
     }
 

@@ -4,9 +4,11 @@ import java.util.List;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
+import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.store.Transaction;
@@ -14,7 +16,8 @@ import org.skep.store.View;
 
 /**
  * The second rule for data: an operation that cannot finish leaves things as they were. A task stays on its drained
- * node until the task's volumes have moved, and starts there again if it ends. Only a forced drain stops such a task.
+ * node until the task's volumes have moved, and starts there again if it ends. A running replica without data stays
+ * until the orchestrator moves it. Only a forced drain stops such tasks.
  */
 public record DrainRules(View view) {
 
@@ -22,6 +25,7 @@ public record DrainRules(View view) {
     public boolean movesData(Task task, String nodeId) {
         List<Volume> needed = neededVolumes(task, nodeId);
         return !needed.isEmpty()
+                && !spec(nodeId).getKeepVolumes()
                 && needed.stream().noneMatch(volume -> volume.getSpec().getRelocate() == RelocatePolicy.WAIT);
     }
 
@@ -31,12 +35,51 @@ public record DrainRules(View view) {
         if (task.getStatus().getState() != TaskState.RUNNING) {
             return mayStart(task, nodeId);
         }
-        return movesData(task, nodeId)
-                && !(view.nodes()
-                                .get(nodeId)
-                                .filter(node -> node.getSpec().getForceDrain())
-                                .isPresent()
-                        && neededVolumes(task, nodeId).stream().anyMatch(DrainRules::hasFailed));
+        boolean forced = spec(nodeId).getForceDrain();
+        if (movesData(task, nodeId)) {
+            return !(forced && neededVolumes(task, nodeId).stream().anyMatch(DrainRules::hasFailed));
+        }
+        return !forced && (waitsForNode(task) || movesInUpdateOrder(task));
+    }
+
+    /** Returns whether the task is a replica that can be replaced on another node without moving data. */
+    public boolean movesInUpdateOrder(Task task) {
+        return isReplica(task) && neededVolumes(task, task.getNodeId()).isEmpty() && !waitsForNode(task);
+    }
+
+    /** Returns whether the task has data on a node that keeps its volumes during a reboot. */
+    public boolean waitsForNode(Task task) {
+        return spec(task.getNodeId()).getKeepVolumes() && hasData(task);
+    }
+
+    /** Returns whether the task is a replica with a volume whose data is on the task's node. */
+    public boolean hasData(Task task) {
+        return isReplica(task)
+                && new VolumeUse(view)
+                        .volumes(task).stream()
+                                .anyMatch(volume -> VolumeLocations.isCurrentOn(volume, task.getNodeId()));
+    }
+
+    /** Returns whether the task can run only where the data of one of its volumes is. */
+    public boolean needsData(Task task) {
+        return new VolumeUse(view)
+                .volumes(task).stream()
+                        .flatMap(volume -> VolumeLocations.current(volume).stream())
+                        .map(VolumeLocation::getNodeId)
+                        .anyMatch(nodeId -> spec(nodeId).getKeepVolumes()
+                                || !neededVolumes(task, nodeId).isEmpty());
+    }
+
+    private boolean isReplica(Task task) {
+        return !PreStartSteps.isStep(task)
+                && view.services()
+                        .get(task.getServiceId())
+                        .filter(service -> service.getSpec().hasReplicated())
+                        .isPresent();
+    }
+
+    private NodeSpec spec(String nodeId) {
+        return view.nodes().get(nodeId).map(Node::getSpec).orElse(NodeSpec.getDefaultInstance());
     }
 
     /** Returns whether the task may start on the node although the node is drained. */
@@ -75,8 +118,21 @@ public record DrainRules(View view) {
                 .toList();
     }
 
-    /** Makes a repeated drain try the failed moves again at once, and report only its own failures. The scheduler replaces a failed move without an error. */
+    /** Returns the tasks that stay on the drained node because a replacement has failed. */
+    public List<Task> blockedTasks(String nodeId) {
+        return view.tasks().onNode(nodeId).stream()
+                .filter(task -> task.hasDrainFailure() && VolumeUse.isActive(task))
+                .toList();
+    }
+
+    /**
+     * Makes a repeated drain try the failed moves again at once, and report only its own failures. The scheduler
+     * replaces a failed move of a volume without an error.
+     */
     public static void retry(Transaction tx, String nodeId) {
+        for (Task task : new DrainRules(tx).blockedTasks(nodeId)) {
+            tx.update(task.toBuilder().clearDrainFailure().build());
+        }
         for (Volume volume : new DrainRules(tx).failedVolumes(nodeId)) {
             if (!VolumeLocations.isMoving(volume)) {
                 tx.update(volume.toBuilder()

@@ -38,6 +38,7 @@ class ObjectRoundTripTest {
             "ClusterSpec.restrict_operators",
             "ClusterSpec.encrypt_ingress",
             "NodeSpec.force_drain",
+            "NodeSpec.keep_volumes",
             "CAConfig.external_cas",
             "CAConfig.signing_ca_cert",
             "CAConfig.signing_ca_key",

@@ -80,6 +80,17 @@ class NetworkConnectivityCheckTest {
     }
 
     @Test
+    void reportsDifferentMtus() throws Exception {
+        CompletableFuture<List<NetworkPath>> paths = check();
+        Map<String, FakeNodes.ReceivedRequest> asked = asked();
+        answer(asked.get("n1"), path("n2").setReached(true).setMtu(1450));
+        answer(asked.get("n2"), path("n1").setReached(true).setMtu(1350));
+
+        assertThat(paths.get(60, TimeUnit.SECONDS).get(0).getTrouble())
+                .contains("MTUs 1450 and 1350", "com.docker.network.driver.mtu=1350");
+    }
+
+    @Test
     void rejectsLocalNetwork() {
         assertThatThrownBy(() -> managers.get("b")
                         .control

@@ -8,6 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import org.skep.api.SkepException;
 import org.skep.dispatcher.session.HeartbeatTimeouts;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.FeatureLevel;
@@ -57,6 +61,7 @@ public final class DownNodeTracker {
 
     private final Store store;
     private final LivenessState liveness;
+    private final Supplier<CompletionStage<Void>> barrier;
     private final Map<String, Disconnection> disconnected = new HashMap<>();
     private final Map<String, Timer> orphanTimers = new HashMap<>();
 
@@ -76,7 +81,9 @@ public final class DownNodeTracker {
         }
     }
 
-    public DownNodeTracker(Store store, LivenessState liveness) {
+    /** @param barrier confirms that this manager is still the leader */
+    public DownNodeTracker(Store store, LivenessState liveness, Supplier<CompletionStage<Void>> barrier) {
+        this.barrier = barrier;
         this.store = store;
         this.liveness = liveness;
     }
@@ -241,6 +248,7 @@ public final class DownNodeTracker {
             return;
         }
         liveness.clearSuspicion(nodeId);
+        confirmLeadership();
         Instant now = timers.now();
         boolean changed = store.update(tx -> {
             Optional<Node> up =
@@ -250,6 +258,18 @@ public final class DownNodeTracker {
         });
         if (changed) {
             LOG.warn("Node {} is down", nodeId);
+        }
+    }
+
+    /**
+     * An isolated leader loses all sessions. Its log entry would be committed if that manager were elected again, and
+     * would replace healthy tasks.
+     */
+    private void confirmLeadership() throws InterruptedException {
+        try {
+            barrier.get().toCompletableFuture().get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof SkepException known ? known : new IllegalStateException(e.getCause());
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.skep.dispatcher.assignment.DeliveredResources;
@@ -61,12 +62,13 @@ public final class SessionRegistry implements Reconciler {
             NetworkTopology topology,
             LogSubscriptions logs,
             HostFailureDetector hostDetector,
-            Supplier<List<Member>> managers) {
+            Supplier<List<Member>> managers,
+            Supplier<CompletionStage<Void>> barrier) {
         this.store = store;
         this.topology = topology;
         this.logs = logs;
         this.liveness = new LivenessState(hostDetector, managers);
-        this.downNodes = new DownNodeTracker(store, liveness);
+        this.downNodes = new DownNodeTracker(store, liveness, barrier);
     }
 
     @Override

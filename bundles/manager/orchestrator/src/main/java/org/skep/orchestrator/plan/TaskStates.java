@@ -120,7 +120,7 @@ public final class TaskStates {
                 && view.nodes().get(task.getNodeId()).map(TaskStates::isDown).orElse(true);
     }
 
-    static boolean isNodeDrained(Task task, View view) {
+    public static boolean isNodeDrained(Task task, View view) {
         return !isUnassigned(task)
                 && view.nodes()
                         .get(task.getNodeId())

@@ -16,14 +16,21 @@ import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskFactory;
 import org.skep.orchestrator.plan.TaskStates;
+import org.skep.orchestrator.update.UpdateSettings;
 import org.skep.orchestrator.update.UpdateStates;
+import org.skep.protocol.DrainFailure;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec.Availability;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Relocation;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus;
+import org.skep.protocol.Times;
+import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.Outdated;
+import org.skep.protocol.placement.SlotHealth;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Store;
@@ -35,14 +42,15 @@ import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
 
 /**
- * Moves tasks that are marked for rebalancing ({@code Task.relocation}). A replacement starts in the same slot on the
- * target node, and then the marked task stops. If the move fails, the replacement is removed and the marked task keeps
- * running.
+ * Moves tasks that a rebalancing or a drain has marked ({@code Task.relocation}). A replacement starts in the same slot
+ * on another node, and then the marked task stops. If the move fails, the replacement is removed and the marked task
+ * keeps running.
  */
 public final class TaskMover implements Reconciler {
 
     private static final Duration MOVE_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration SCHEDULING_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration DRAIN_RETRY_DELAY = Duration.ofMinutes(1);
 
     private final Store store;
     /** The service ID of each marked task, by task ID. */
@@ -58,17 +66,35 @@ public final class TaskMover implements Reconciler {
     /** A marked task and its replacement, if that has been created. */
     private record Move(Service service, Task original, Optional<Task> replacement) {
 
+        /** A drain creates the replacement together with the mark. */
+        boolean isDrain() {
+            return original.getRelocation().getNodeId().isEmpty();
+        }
+
         boolean isStarted() {
             return replacement.isPresent();
         }
 
-        boolean isReplacementRunning() {
-            return replacement.filter(TaskStates::isRunning).isPresent();
+        boolean hasSucceeded(Instant now) {
+            return replacement
+                    .filter(task -> TaskStates.isActive(task) && TaskStates.isRunning(task))
+                    .filter(task -> !isDrain() || !now.isBefore(deadline()))
+                    .isPresent();
         }
 
+        /** Returns when a running replacement has been monitored long enough, or when another replacement times out. */
         Instant deadline() {
             Task task = replacement.orElseThrow();
-            return TaskStates.createdAt(task).plus(TaskStates.isUnassigned(task) ? SCHEDULING_TIMEOUT : MOVE_TIMEOUT);
+            if (TaskStates.isRunning(task)) {
+                return SlotHealth.stableAt(task, service);
+            }
+            Instant created = TaskStates.createdAt(task);
+            return isDrain()
+                    ? UpdateSettings.configured(service.getSpec())
+                            .maxWait()
+                            .map(created::plus)
+                            .orElse(Instant.MAX)
+                    : created.plus(TaskStates.isUnassigned(task) ? SCHEDULING_TIMEOUT : MOVE_TIMEOUT);
         }
     }
 
@@ -122,15 +148,16 @@ public final class TaskMover implements Reconciler {
             wakeup = null;
         }
         View view = store.view();
+        Instant now = timers.now();
         List<Move> moves = moves(view);
         List<Move> toFinish = new ArrayList<>();
         List<Move> queued = new ArrayList<>();
         long inProgress = 0;
         for (Move move : moves) {
-            if (!isStillValid(move, view) || move.isReplacementRunning() || hasFailed(move, view)) {
+            if (!isStillValid(move, view) || move.hasSucceeded(now) || hasFailed(move, view, now)) {
                 toFinish.add(move);
             } else if (move.isStarted()) {
-                inProgress++;
+                inProgress += move.isDrain() ? 0 : 1;
             } else if (!UpdateStates.isInProgress(move.service())) {
                 queued.add(move);
             }
@@ -143,9 +170,9 @@ public final class TaskMover implements Reconciler {
             }
         }
         // Finishing a move changes up to two tasks.
-        Batches.update(store, toFinish, move -> 2, (tx, move) -> finish(tx, move, view));
+        Batches.update(store, toFinish, move -> 2, (tx, move) -> finish(tx, move, view, now));
         Batches.update(store, toStart, (tx, move) -> begin(tx, move, view));
-        scheduleWakeup(moves);
+        scheduleWakeup(moves, now);
     }
 
     /** Returns the moves, oldest task first. */
@@ -172,6 +199,10 @@ public final class TaskMover implements Reconciler {
     }
 
     private static Optional<Task> findReplacement(Slot slot, Task markedTask) {
+        String id = markedTask.getRelocation().getReplacementId();
+        if (!id.isEmpty()) {
+            return slot.tasks().stream().filter(task -> task.getId().equals(id)).findFirst();
+        }
         return slot.activeTasks().stream()
                 .filter(task -> !task.getId().equals(markedTask.getId()))
                 .filter(task ->
@@ -181,29 +212,28 @@ public final class TaskMover implements Reconciler {
 
     private static boolean isStillValid(Move move, View view) {
         Task from = move.original();
+        if (move.isDrain()) {
+            return move.isStarted() && isRunningInPlace(from, view) && TaskStates.isNodeDrained(from, view);
+        }
         return move.service().getSpec().hasReplicated()
                 && isRunningInPlace(from, view)
                 && !Outdated.test(from, move.service(), view.nodes()::get)
                 && view.nodes()
                         .get(from.getRelocation().getNodeId())
-                        .filter(TaskMover::isAvailable)
+                        .filter(NodeRules::takesNewTasks)
                         .isPresent();
     }
 
-    private static boolean isRunningInPlace(Task task, View view) {
+    static boolean isRunningInPlace(Task task, View view) {
         return TaskStates.isActive(task) && TaskStates.isRunning(task) && !TaskStates.isDisplaced(task, view);
     }
 
-    private static boolean isAvailable(Node node) {
-        return node.getStatus().getState() == NodeStatus.State.READY
-                && node.getSpec().getAvailability() == Availability.ACTIVE;
-    }
-
-    private boolean hasFailed(Move move, View view) {
+    private static boolean hasFailed(Move move, View view, Instant now) {
         return move.replacement()
                 .filter(to -> TaskStates.hasEnded(to)
                         || TaskStates.isDisplaced(to, view)
-                        || !timers.now().isBefore(move.deadline()))
+                        || !TaskStates.isActive(to)
+                        || !now.isBefore(move.deadline()))
                 .isPresent();
     }
 
@@ -213,33 +243,44 @@ public final class TaskMover implements Reconciler {
                 .filter(from -> from.hasRelocation() && isRunningInPlace(from, view))
                 .isPresent();
         if (stillMarked && tx.services().get(move.service().getId()).isPresent()) {
-            SlotKey slot = SlotKey.of(move.original(), move.service());
-            tx.create(
-                    TaskFactory.newTask(
-                                    TaskFactory.outsideUpdate(move.service()),
-                                    slot,
-                                    TaskState.RUNNING,
-                                    tx,
-                                    timers.now())
-                            .toBuilder()
-                            .setNodeId(move.original().getRelocation().getNodeId())
-                            .build());
+            tx.create(newReplacement(move.original(), move.service(), tx, timers.now()));
         }
+    }
+
+    /** Starts to move a task from its drained node to any other node. */
+    static void beginDrainMove(Transaction tx, Task task, Service service, Instant now) {
+        Task replacement = newReplacement(task, service, tx, now);
+        tx.create(replacement);
+        tx.update(task.toBuilder()
+                .setRelocation(Relocation.newBuilder().setReplacementId(replacement.getId()))
+                .build());
+    }
+
+    private static Task newReplacement(Task task, Service service, View view, Instant now) {
+        Service revision = TaskFactory.revisionOf(task, service);
+        return TaskFactory.newTask(revision, SlotKey.of(task, service), TaskState.RUNNING, view, now).toBuilder()
+                .setNodeId(task.getRelocation().getNodeId())
+                .build();
     }
 
     /**
      * Clears the mark and keeps one task: the replacement if it is running or the old task cannot stay, otherwise the
      * old task.
      */
-    private static void finish(Transaction tx, Move move, View view) {
+    private static void finish(Transaction tx, Move move, View view, Instant now) {
         Optional<Task> from = tx.tasks().get(move.original().getId());
         boolean keepReplacement =
                 move.replacement().filter(to -> !TaskStates.hasEnded(to)).isPresent()
-                        && (move.isReplacementRunning() || !isRunningInPlace(move.original(), view));
+                        && (move.hasSucceeded(now) || !isRunningInPlace(move.original(), view));
         from.ifPresent(task -> {
             Task.Builder unmarked = task.toBuilder().clearRelocation();
             if (keepReplacement && TaskStates.isActive(task)) {
                 unmarked.setDesiredState(TaskState.SHUTDOWN);
+            } else if (move.isDrain() && isStillValid(move, view)) {
+                findError(move, now)
+                        .ifPresent(error -> unmarked.setDrainFailure(DrainFailure.newBuilder()
+                                .setError(error)
+                                .setRetryAt(Times.timestamp(now.plus(DRAIN_RETRY_DELAY)))));
             }
             tx.update(unmarked.build());
         });
@@ -252,12 +293,24 @@ public final class TaskMover implements Reconciler {
         }
     }
 
-    private void scheduleWakeup(List<Move> moves) {
+    /** Returns empty if the replacement has only lost its node, so that another node can be tried at once. */
+    private static Optional<String> findError(Move move, Instant now) {
+        Task task = move.replacement().orElseThrow();
+        TaskStatus status = task.getStatus();
+        String reason = status.getErr().isEmpty() ? status.getMessage() : status.getErr();
+        if (TaskStates.exitedOnItsOwn(task)) {
+            return Optional.of("the replacement failed: " + reason);
+        }
+        return Optional.of("the replacement did not start in time: " + reason)
+                .filter(error -> !TaskStates.hasEnded(task) && !now.isBefore(move.deadline()));
+    }
+
+    private void scheduleWakeup(List<Move> moves, Instant now) {
         moves.stream()
                 .filter(Move::isStarted)
                 .map(Move::deadline)
-                .filter(timers.now()::isBefore)
+                .filter(moment -> now.isBefore(moment) && !moment.equals(Instant.MAX))
                 .min(Comparator.naturalOrder())
-                .ifPresent(moment -> wakeup = timers.after(Duration.between(timers.now(), moment), this::advance));
+                .ifPresent(moment -> wakeup = timers.after(Duration.between(now, moment), this::advance));
     }
 }

@@ -37,6 +37,11 @@ public final class RestartSupervisor {
         reconcileTasks(plan, slot.without(newTasks), plan.stableService());
     }
 
+    /** Stops a task and starts its replacement afterwards, unless the slot already has a replacement. */
+    public static void replace(ServicePlan plan, Slot slot, Task task) {
+        replaceTasks(plan, slot, TaskFactory.revisionOf(task, plan.service()), List.of(task));
+    }
+
     /** Except for a canary, a new task that runs has replaced the old task of its slot. */
     private static boolean keepsOldTask(ServicePlan plan, Slot slot) {
         Service service = plan.service();
@@ -90,7 +95,7 @@ public final class RestartSupervisor {
         Task newest = toReplace.get(toReplace.size() - 1);
         Task.Builder replacement =
                 TaskFactory.newTask(service, slot.key(), TaskState.READY, plan.view(), plan.now()).toBuilder();
-        if (!TaskStates.isDisplaced(newest, plan.view())) {
+        if (TaskStates.hasEnded(newest) && !TaskStates.isDisplaced(newest, plan.view())) {
             replacement.setCrashLoop(RestartBackoff.nextCrashLoop(newest, replacement.build(), plan.now()));
         }
         boolean slotIsFree = Slot.allTasks(plan.service(), plan.view(), slot.key())

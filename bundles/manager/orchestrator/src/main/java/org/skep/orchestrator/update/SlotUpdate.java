@@ -41,11 +41,11 @@ record SlotUpdate(
                         || !TaskStates.statusTime(task).isBefore(updateStartedAt))
                 .sorted(Comparator.comparing(TaskStates::createdAt))
                 .toList();
-        // New slots and slots with a move in progress are not part of the update.
+        // New slots and slots that a rebalancing is moving are not part of the update.
         boolean started = !newTasks.isEmpty()
                 && (service.getUpdateStatus().getRetried()
                         || slot.tasks().stream().anyMatch(task -> !hasCurrentSpec(task, service)))
-                && slot.tasks().stream().noneMatch(Task::hasRelocation);
+                && slot.tasks().stream().allMatch(task -> task.getRelocation().getNodeId().isEmpty());
         return new SlotUpdate(
                 slot,
                 dirty && newTasks.isEmpty(),

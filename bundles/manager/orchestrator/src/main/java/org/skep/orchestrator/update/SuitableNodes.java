@@ -13,6 +13,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.Platforms;
 import org.skep.protocol.placement.PublishedPorts;
@@ -28,7 +29,7 @@ record SuitableNodes(View view, Service service) {
     List<Node> all() {
         return view.nodes().all().stream()
                 .filter(node -> !TaskStates.isDown(node) && node.getSpec().getAvailability() == Availability.ACTIVE)
-                .filter(node -> node.getDescription().getProblem().isEmpty())
+                .filter(NodeRules::isHealthy)
                 .filter(node -> Outdated.meetsConstraints(node, service)
                         && Platforms.allows(
                                 service.getSpec().getTask().getPlacement().getPlatformsList(), node))
@@ -63,7 +64,7 @@ record SuitableNodes(View view, Service service) {
                 .flatMap(task -> view
                         .nodes()
                         .get(task.getNodeId())
-                        .filter(node -> !node.getDescription().getProblem().isEmpty())
+                        .filter(node -> !NodeRules.isHealthy(node))
                         .filter(node -> service.getSpec().hasGlobal()
                                 || volumes.volumes(task).stream()
                                         .anyMatch(volume -> VolumeLocations.isCurrentOn(volume, node.getId())))

@@ -5,6 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateConfig;
@@ -18,7 +19,7 @@ import org.skep.protocol.UpdateConfig.UpdateOrder;
  * @param monitor how long a new task is monitored for failure
  * @param maxWait how long a new task may take to reach RUNNING; empty for no limit
  */
-record UpdateSettings(
+public record UpdateSettings(
         long parallelism,
         Duration delay,
         FailureAction onFailure,
@@ -38,8 +39,13 @@ record UpdateSettings(
         if (UpdateStates.isRollingBack(service)) {
             return of(spec.hasRollback() ? spec.getRollback() : DEFAULT_CONFIG, spec);
         }
-        UpdateSettings settings = of(spec.hasUpdate() ? spec.getUpdate() : DEFAULT_CONFIG, spec);
+        UpdateSettings settings = configured(spec);
         return CheckedUpdates.isUnpromoted(service) ? settings.forCanaries() : settings;
+    }
+
+    /** Returns the update config, with which a drain also replaces the service's tasks. */
+    public static UpdateSettings configured(ServiceSpec spec) {
+        return of(spec.hasUpdate() ? spec.getUpdate() : DEFAULT_CONFIG, spec);
     }
 
     /** All canaries start at once beside the old tasks, and are monitored until the promotion. */
@@ -62,16 +68,11 @@ record UpdateSettings(
                 config.getFailureAction(),
                 config.hasMonitor() ? Times.duration(config.getMonitor()) : DEFAULT_MONITOR,
                 config.getMaxFailureRatio(),
-                // Only one task at a time can have a static address.
-                hasStaticAddress(spec) ? UpdateOrder.STOP_FIRST : config.getOrder(),
+                ServiceDefaults.startsFirst(config, spec) ? UpdateOrder.START_FIRST : UpdateOrder.STOP_FIRST,
                 maxWait.isZero() ? Optional.empty() : Optional.of(maxWait));
     }
 
-    private static boolean hasStaticAddress(ServiceSpec spec) {
-        return spec.getTask().getNetworksList().stream().anyMatch(network -> network.getAddressesCount() > 0);
-    }
-
-    boolean startFirst() {
+    public boolean startFirst() {
         return order == UpdateOrder.START_FIRST;
     }
 

@@ -26,6 +26,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
+import org.skep.protocol.UpdateConfig;
 import org.skep.store.Kind;
 
 class ReplicatedOrchestratorTest {
@@ -403,7 +404,8 @@ class ReplicatedOrchestratorTest {
     @CsvSource({"ANY", "ON_FAILURE"})
     void drainingMovesTasksWithoutDelayOnceTheOldOneStopped(RestartCondition condition) {
         swarm.node("n1");
-        swarm.create(restart(replicated("web", 2), RestartPolicy.newBuilder().setCondition(condition)));
+        swarm.create(restart(replicated("web", 2), RestartPolicy.newBuilder().setCondition(condition))
+                .setUpdate(UpdateConfig.newBuilder().setParallelism(2)));
         swarm.node("n2");
         assertThat(swarm.running("web")).extracting(Task::getNodeId).containsOnly("n1");
 

@@ -215,6 +215,14 @@ final class RaftMember implements Consensus {
     }
 
     @Override
+    public void transferLeadership() {
+        RaftDriver currentDriver = driver;
+        if (currentDriver != null) {
+            currentDriver.transfer();
+        }
+    }
+
+    @Override
     public CompletionStage<Void> add(String nodeId, Duration timeout) {
         RaftDriver currentDriver = driver;
         return currentDriver == null || !currentDriver.status().isLeader()
@@ -280,7 +288,7 @@ final class RaftMember implements Consensus {
     private void disconnect() {
         if (driver != null) {
             dropLeadership();
-            transferLeadership();
+            awaitLeadershipTransfer();
             driver.close();
             snapshotWriter.shutdownNow();
             ThreadShutdown.await(snapshotWriter);
@@ -295,7 +303,7 @@ final class RaftMember implements Consensus {
         }
     }
 
-    private void transferLeadership() {
+    private void awaitLeadershipTransfer() {
         try {
             driver.transfer().toCompletableFuture().get(TRANSFER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {

@@ -8,6 +8,7 @@ import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.PluginDescription;
 import org.skep.protocol.placement.Constraint;
+import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.Platforms;
 import org.skep.protocol.placement.StockEngine;
 import org.skep.scheduler.filter.NodeRequirements.Plugin;
@@ -29,7 +30,7 @@ public enum NodeFilter {
     HEALTHY(Dependency.NODE) {
         @Override
         boolean accepts(NodeInfo info, TaskRequirements requirements) {
-            return info.node().getDescription().getProblem().isEmpty();
+            return NodeRules.isHealthy(info.node());
         }
 
         @Override

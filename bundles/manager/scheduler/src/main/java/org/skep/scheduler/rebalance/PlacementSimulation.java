@@ -71,7 +71,8 @@ public final class PlacementSimulation {
     private void applyPendingMoves(List<Task> slotTasks) {
         for (Task task : slotTasks) {
             String targetNodeId = task.getRelocation().getNodeId();
-            if (task.hasRelocation() && slotTasks.stream().anyMatch(other -> isOn(targetNodeId, other))) {
+            if (task.hasRelocation()
+                    && (targetNodeId.isEmpty() || slotTasks.stream().anyMatch(other -> isOn(targetNodeId, other)))) {
                 index.removeTask(task.getId());
             } else if (task.hasRelocation()) {
                 index.put(task.toBuilder()

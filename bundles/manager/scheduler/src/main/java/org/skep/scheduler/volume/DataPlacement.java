@@ -17,6 +17,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.placement.Constraint;
+import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.scheduler.filter.FilterRejections;
@@ -101,12 +102,20 @@ public final class DataPlacement {
                         && own.stream().allMatch(volume -> VolumeLocations.isCurrentOn(volume, id)))
                 .flatMap(view.nodes()::get)
                 .filter(node -> NodeInfo.isAvailable(node)
-                        && !node.getDescription().getProblem().isEmpty());
+                        && !NodeRules.isHealthy(node));
         if (unhealthy.isPresent()) {
             return new Blocked(
                     "the task's data is on node " + Names.of(unhealthy.get()) + ", which cannot start tasks: "
                             + unhealthy.get().getDescription().getProblem(),
                     unhealthy.get().getId());
+        }
+        Optional<Node> rebooting = affinity.findPreviousTask(task)
+                .filter(new DrainRules(view)::waitsForNode)
+                .flatMap(other -> view.nodes().get(other.getNodeId()));
+        if (rebooting.isPresent()) {
+            return new Blocked(
+                    "the task's data is on node " + Names.of(rebooting.get()) + ", which is rebooting",
+                    rebooting.get().getId());
         }
         Optional<Volume> unsearched = findUnsearchedVolume(task);
         if (unsearched.isPresent()) {

@@ -46,7 +46,7 @@ final class DiskUsage {
     }
 
     /** Like {@code df}, leaves out the blocks that are reserved for root. */
-    private static OptionalInt measure(File directory) {
+    static OptionalInt measure(File directory) {
         long used = Math.max(0, directory.getTotalSpace() - directory.getFreeSpace());
         long size = used + directory.getUsableSpace();
         return size <= 0 ? OptionalInt.empty() : OptionalInt.of((int) (100.0 * used / size));

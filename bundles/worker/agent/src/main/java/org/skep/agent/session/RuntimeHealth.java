@@ -16,7 +16,7 @@ final class RuntimeHealth {
     /** Shorter than the period of the checks, so that the second failed check in a row counts. */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
 
-    private static final long FULL_BYTES = 64 << 20;
+    static final long FULL_BYTES = 64 << 20;
 
     private final ToLongFunction<Path> freeBytes;
     private Optional<Instant> unavailableSince = Optional.empty();

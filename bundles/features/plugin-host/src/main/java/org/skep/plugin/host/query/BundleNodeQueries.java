@@ -1,5 +1,6 @@
 package org.skep.plugin.host.query;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,13 @@ public final class BundleNodeQueries implements NodeQueries {
     @Override
     public <Q extends Record, R extends Record> Responses<R> send(NodeQuery<Q, R> query, Map<String, Q> requests)
             throws InterruptedException {
-        PluginQueryList.Builder queries = PluginQueryList.newBuilder();
+        return send(query, requests, Duration.ZERO);
+    }
+
+    @Override
+    public <Q extends Record, R extends Record> Responses<R> send(
+            NodeQuery<Q, R> query, Map<String, Q> requests, Duration timeout) throws InterruptedException {
+        PluginQueryList.Builder queries = PluginQueryList.newBuilder().setTimeoutSeconds((int) timeout.toSeconds());
         requests.forEach((nodeId, request) -> queries.addQueriesBuilder()
                 .setOwner(owner)
                 .setName(query.name())

@@ -27,7 +27,8 @@ import org.skep.store.View;
 @Component
 public final class NodeQueryOperations implements ControlMethods {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final int DEFAULT_TIMEOUT_SECONDS = 5;
+    private static final int MAX_TIMEOUT_SECONDS = 30;
 
     private final ManagerStore store;
 
@@ -40,11 +41,15 @@ public final class NodeQueryOperations implements ControlMethods {
     public void register(MethodBindings api) {
         api.addList(
                 ControlGrpc.getQueryNodesMethod(),
-                call -> forward(call.getQueriesList()),
+                call -> forward(call.getQueriesList(), timeout(call.getTimeoutSeconds())),
                 part -> PluginQueryResultList.newBuilder().addAllResults(part).build());
     }
 
-    private List<PluginQueryResult> forward(List<PluginQuery> queries) {
+    private static Duration timeout(int seconds) {
+        return Duration.ofSeconds(seconds <= 0 ? DEFAULT_TIMEOUT_SECONDS : Math.min(seconds, MAX_TIMEOUT_SECONDS));
+    }
+
+    private List<PluginQueryResult> forward(List<PluginQuery> queries, Duration timeout) {
         View view = store.view();
         Map<String, PluginQueryResult> results = new HashMap<>();
         Map<String, ReachRequest> requests = new HashMap<>();
@@ -66,7 +71,7 @@ public final class NodeQueryOperations implements ControlMethods {
                 (Node node) -> requests.get(node.getId()),
                 (name, response) -> response.getPluginQuery(),
                 NodeQueryOperations::failure);
-        results.putAll(fanOut.sendAtOnce(nodes, TIMEOUT));
+        results.putAll(fanOut.sendAtOnce(nodes, timeout));
         return results.entrySet().stream()
                 .map(result ->
                         result.getValue().toBuilder().setNodeId(result.getKey()).build())

@@ -102,7 +102,22 @@ public final class NetworkConnectivityCheck {
                 }
             }
         }
-        return all;
+        Map<List<String>, Integer> mtus = all.stream()
+                .collect(Collectors.toMap(path -> List.of(path.getFromNode(), path.getToNode()), NetworkPath::getMtu));
+        return all.stream()
+                .map(path -> withMtuMismatch(path, mtus.get(List.of(path.getToNode(), path.getFromNode()))))
+                .toList();
+    }
+
+    /** Each host derives the network's MTU from its own interface. A probe that reaches a host may not reach its tasks. */
+    private static NetworkPath withMtuMismatch(NetworkPath path, int reverseMtu) {
+        return path.getTrouble().isEmpty() && reverseMtu > 0 && reverseMtu < path.getMtu()
+                ? path.toBuilder()
+                        .setTrouble("the hosts have the MTUs " + path.getMtu() + " and " + reverseMtu
+                                + " on the network, so large datagrams are lost: recreate the network with --opt"
+                                + " com.docker.network.driver.mtu=" + reverseMtu)
+                        .build()
+                : path;
     }
 
     private static NetworkPath uncheckedPath(Node from, PathAnswer response) {

@@ -184,7 +184,9 @@ public final class NodeOperations implements ControlMethods {
                 DrainRules.retry(tx, id);
             }
             Node changed = node.toBuilder()
-                    .setSpec(spec.toBuilder().setForceDrain(drained && spec.getForceDrain()))
+                    .setSpec(spec.toBuilder()
+                            .setForceDrain(drained && spec.getForceDrain())
+                            .setKeepVolumes(drained && spec.getKeepVolumes()))
                     .build();
             tx.update(changed);
             return changed;

@@ -114,7 +114,7 @@ public final class RebalanceOperations implements ControlMethods {
     }
 
     private static boolean hasPendingMove(Task task) {
-        return task.hasRelocation() && isActive(task);
+        return !task.getRelocation().getNodeId().isEmpty() && isActive(task);
     }
 
     private static boolean isActive(Task task) {

@@ -21,6 +21,7 @@ import org.skep.control.server.validation.ServiceValidator;
 import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Names;
+import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.ControlGrpc;
@@ -166,7 +167,7 @@ public final class ServiceOperations implements ControlMethods {
             }
             ServiceSpec resolved = ServiceResolver.resolve(spec, service.getSpec(), tx);
             serviceWriter.check(id, service.getSpec(), resolved, tx);
-            return serviceWriter.update(tx, service, resolved, by);
+            return serviceWriter.update(tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), resolved), by);
         }));
     }
 
@@ -185,7 +186,7 @@ public final class ServiceOperations implements ControlMethods {
             Revision target = target(tx, service, revision);
             ServiceSpec spec = ServiceResolver.resolve(target.getSpec(), target.getSpec(), tx);
             serviceWriter.check(id, service.getSpec(), spec, tx);
-            return serviceWriter.rollback(tx, service, spec, target, by);
+            return serviceWriter.rollback(tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), spec), target, by);
         }));
     }
 

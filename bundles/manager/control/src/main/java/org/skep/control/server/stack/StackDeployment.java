@@ -99,6 +99,9 @@ public final class StackDeployment {
         pruner.pruneServices(removed);
         prepared.accept(this);
         deployContents(spec);
+        if (mode != Mode.ROLLBACK) {
+            changes.replaceAll(this::withRevertWarning);
+        }
         deployServices(spec.getServicesList(), mode);
         if (mode == Mode.ROLLBACK) {
             Set<StackObjects.Key> restored = StackObjects.of(spec).keySet();
@@ -237,6 +240,26 @@ public final class StackDeployment {
             });
         }
         return updatedVersion.id();
+    }
+
+    /** A file that still has the old content undoes {@code secret update}, for example the replacement of a leaked key. */
+    private StackChange withRevertWarning(StackChange change) {
+        if (change.getAction() != Action.UPDATE || !change.getNoun().equals("secret")) {
+            return change;
+        }
+        ContentReader<?> secrets = new ContentReader<>(ContentKind.SECRET, tx);
+        StoredContent first = secrets.firstVersions().named(change.getName()).orElseThrow();
+        List<StoredContent> newestFirst = secrets.versions(first);
+        return newestFirst.stream()
+                .skip(2)
+                .filter(old -> contentUpdates.containsKey(first.id()) && old.hasContentOf(newestFirst.get(0)))
+                .findFirst()
+                .map(old -> change.toBuilder()
+                        .setWarning("secret " + change.getName() + " returns to the content of version " + old.number()
+                                + ", which undoes version " + newestFirst.get(1).number()
+                                + "; to keep a change of \"secret update\", also change the secret's source")
+                        .build())
+                .orElse(change);
     }
 
     private void deployContents(StackSpec spec) {

@@ -54,6 +54,21 @@ public final class VolumeSearch implements Reconciler {
                         : change.after() instanceof Volume volume && needsSearch(volume))) {
             resync(store.view());
         }
+        for (Change change : changes) {
+            if (isReady(change.after()) && !isReady(change.before())) {
+                searchLate((Node) change.after());
+            }
+        }
+    }
+
+    /** Data that is found now becomes the current data only if the volume has none yet. */
+    private void searchLate(Node node) throws InterruptedException {
+        List<Volume> volumes = store.view().volumes().all().stream()
+                .filter(volume -> volume.getUnsearchedNodeIdsList().contains(node.getId()) && !volume.getRestored())
+                .toList();
+        for (int from = 0; from < volumes.size(); from += NAMES_PER_REQUEST) {
+            search(volumes.subList(from, Math.min(from + NAMES_PER_REQUEST, volumes.size())), List.of(node));
+        }
     }
 
     private static boolean isReady(Object node) {
@@ -106,10 +121,27 @@ public final class VolumeSearch implements Reconciler {
         Batches.update(store, volumes, (tx, asked) -> tx.volumes()
                 .get(asked.getId())
                 .filter(volume -> needsSearch(volume)
-                        || volume.getRestored()
+                        || (volume.getRestored() || volume.getUnsearchedNodeIdsCount() > 0)
                                 && volume.getLocationsList().equals(asked.getLocationsList())
                                 && VolumeLease.isIdle(volume))
-                .ifPresent(volume -> tx.update(new FoundCopies(tx, Names.of(volume), reports).addTo(volume))));
+                .ifPresent(volume -> tx.update(new FoundCopies(tx, Names.of(volume), reports)
+                        .addTo(withUnsearchedNodes(volume, reports, tx)))));
+    }
+
+    /** The search after a restore is repeated until all hosts have responded, and needs no list. */
+    private static Volume withUnsearchedNodes(Volume volume, Map<String, VolumeReport> reports, View view) {
+        List<String> unsearched = view.nodes().all().stream()
+                .map(Node::getId)
+                .filter(id -> !volume.getRestored()
+                        && (needsSearch(volume)
+                                || volume.getUnsearchedNodeIdsList().contains(id))
+                        && !reports.getOrDefault(id, VolumeReport.getDefaultInstance())
+                                .containsVolumes(Names.of(volume)))
+                .toList();
+        return volume.toBuilder()
+                .clearUnsearchedNodeIds()
+                .addAllUnsearchedNodeIds(unsearched)
+                .build();
     }
 
     @Override

@@ -79,9 +79,13 @@ class JobRunsTest {
     }
 
     @Test
-    void jobThatLosesItsScheduleRunsAsAnOrdinaryJob() {
+    void jobThatLosesItsScheduleRunsAsAnOrdinaryJobOnlyOnRequest() {
         services.create(scheduled("@daily"), ANN);
         startRun();
+        JobStatus running = stored().getJobStatus();
+
+        assertThat(update(job())).isEqualTo(running);
+        assertThat(stored().getSpec().getAnnotations().getLabelsMap()).containsEntry("skep.on-demand", "true");
 
         JobStatus status = update(job());
         assertThat(status.getJobIteration().getIndex()).isEqualTo(2);

@@ -7,6 +7,7 @@ import static org.skep.control.testing.Users.ANN;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.control.Stacks;
@@ -31,6 +32,7 @@ import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.ReplicatedJob;
+import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
@@ -534,6 +536,25 @@ class StackOperationsTest {
         assertThat(describeChanges(history.get(0).getChangesList())).containsExactly("UPDATE shop_conf");
         assertThat(history.get(1).getChangesList()).isEmpty();
         assertThat(history.toString()).doesNotContain("two");
+    }
+
+    @Test
+    void warnsIfASecretReturnsToEarlierContent() {
+        List<String> warnings = Stream.of("leaked", "rotated", "leaked", "leaked", "new")
+                .map(content -> shop().toBuilder()
+                        .addSecrets(SecretSpec.newBuilder()
+                                .setAnnotations(named("shop_key"))
+                                .setData(ByteString.copyFromUtf8(content)))
+                        .build())
+                .flatMap(spec -> stacks.deploy(new DeployRequest("shop", spec, false, ANN), false).stream())
+                .map(StackChange::getWarning)
+                .filter(warning -> !warning.isEmpty())
+                .toList();
+
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .startsWith("secret shop_key returns to the content of version 1, which undoes version 2");
     }
 
     @Test

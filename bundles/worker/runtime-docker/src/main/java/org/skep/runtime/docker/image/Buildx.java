@@ -131,6 +131,9 @@ record Buildx(Path program, EngineAddress engine, JsonNode proxies) {
             }
         }
         command.add("--target=" + build.target());
+        if (!build.platform().isEmpty()) {
+            command.add("--platform=" + build.platform());
+        }
         command.add("--network=" + (build.network().isEmpty() ? "default" : build.network()));
         command.add("--shm-size=" + build.shmSize());
         command.add("--no-cache=" + build.fresh());

@@ -41,6 +41,9 @@ record ClassicBuilder(EngineGateway engine) {
         if (!build.target().isEmpty()) {
             command.withTarget(build.target());
         }
+        if (!build.platform().isEmpty()) {
+            command.withPlatform(build.platform());
+        }
         if (!build.network().isEmpty()) {
             command.withNetworkMode(build.network());
         }

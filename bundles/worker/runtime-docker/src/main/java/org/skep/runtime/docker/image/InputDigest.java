@@ -65,6 +65,10 @@ final class InputDigest {
         }
         InputDigest result = new InputDigest();
         result.add(files.dockerfileText(), build.target(), build.network(), build.shmSize());
+        // The digests of stored builds without a platform stay valid.
+        if (!build.platform().isEmpty()) {
+            result.add(build.platform());
+        }
         result.add(build.extraHosts().stream().sorted().toList());
         // As in Docker's build cache, a new value of a secret is no change, because tokens are replaced routinely.
         result.add(build.secrets().keySet().stream().sorted().toList());

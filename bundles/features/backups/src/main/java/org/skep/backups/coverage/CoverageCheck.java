@@ -1,0 +1,50 @@
+package org.skep.backups.coverage;
+
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.skep.api.check.Finding;
+import org.skep.api.check.SwarmCheck;
+import org.skep.api.swarm.Swarm;
+import org.skep.control.server.ManagerStore;
+import org.skep.store.View;
+
+/** Reports the data that the {@link LossReport} finds in no usable backup. */
+@Component
+public final class CoverageCheck implements SwarmCheck {
+
+    private static final int MAX_LISTED = 5;
+
+    private final Swarm swarm;
+    private final ManagerStore store;
+
+    @Activate
+    public CoverageCheck(@Reference Swarm swarm, @Reference ManagerStore store) {
+        this.swarm = swarm;
+        this.store = store;
+    }
+
+    @Override
+    public String name() {
+        return "backups";
+    }
+
+    @Override
+    public List<Finding> run() {
+        View state = store.localView();
+        List<String> data = new LossReport(state, swarm.localView())
+                .lines().stream()
+                        .filter(LossReport.Line::lacksBackup)
+                        .map(LossReport.Line::data)
+                        .toList();
+        if (data.isEmpty() || state.services().size() + state.volumes().size() == 0) {
+            return List.of();
+        }
+        return List.of(Finding.warning(
+                "no usable backup contains: " + String.join("; ", data.subList(0, Math.min(MAX_LISTED, data.size())))
+                        + (data.size() > MAX_LISTED ? "; and " + (data.size() - MAX_LISTED) + " more" : ""),
+                "The data is lost if its hosts fail.",
+                "Run \"backup-target create\" and \"swarm backup --target NAME --schedule @daily\"."));
+    }
+}

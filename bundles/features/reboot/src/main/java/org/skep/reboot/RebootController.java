@@ -1,0 +1,261 @@
+package org.skep.reboot;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.skep.api.swarm.Controller;
+import org.skep.api.swarm.NodeQueries;
+import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmTransaction;
+import org.skep.api.swarm.Topic;
+import org.skep.control.server.ManagerStore;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeSpec;
+import org.skep.protocol.NodeSpec.Availability;
+import org.skep.protocol.value.GoDuration;
+import org.skep.reboot.Reboot.Phase;
+import org.skep.reboot.RebootAgent.Question;
+import org.skep.reboot.RebootAgent.Status;
+import org.skep.store.Consensus;
+import org.skep.store.View;
+import org.skep.store.volume.DrainRules;
+
+/** On the leader, takes the nodes of the stored {@link Reboot} through the phases. Each phase can be repeated. */
+@Component
+public final class RebootController implements Controller {
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    /** The time that the orchestrator gets to create the tasks of global services. */
+    private static final Duration ACTIVATION_DELAY = Duration.ofSeconds(2);
+
+    private static final String HANDOVER = "the node is handing over the leadership";
+
+    private final ManagerStore store;
+    private final NodeQueries queries;
+
+    @Activate
+    public RebootController(@Reference ManagerStore store, @Reference NodeQueries queries) {
+        this.store = store;
+        this.queries = queries;
+    }
+
+    @Override
+    public String name() {
+        return "reboots";
+    }
+
+    @Override
+    public Set<Topic> topics() {
+        return Set.of(Topic.RESOURCES);
+    }
+
+    @Override
+    public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
+        Optional<Reboot> stored = Reboot.stored(swarm.localView()).filter(reboot -> !reboot.hasEnded());
+        if (stored.isEmpty()) {
+            return Optional.empty();
+        }
+        Reboot reboot = stored.get();
+        Reboot next = advance(reboot, swarm.now());
+        if (!next.equals(reboot)) {
+            swarm.update(tx -> {
+                if (Reboot.stored(tx).equals(stored)) {
+                    write(tx, reboot, next);
+                }
+            });
+        }
+        return Optional.of(POLL_INTERVAL);
+    }
+
+    /** The node has an order exactly during the phase {@code REBOOTING}. */
+    private static void write(SwarmTransaction tx, Reboot previous, Reboot next) {
+        tx.put(Reboot.TYPE, Reboot.NAME, next);
+        Reboot.Step step = previous.step();
+        if (next.phase() != Phase.REBOOTING) {
+            tx.delete(RebootAgent.ORDER, step.nodeId());
+        } else if (previous.phase() != Phase.REBOOTING) {
+            Instant expires = next.since().plus(next.plan().timeout());
+            tx.put(
+                    RebootAgent.ORDER,
+                    step.nodeId(),
+                    new RebootAgent.Order(
+                            next.plan().id(), next.before().orElseThrow().bootId(), expires));
+            tx.event("reboot", step.hostname(), Map.of());
+        }
+    }
+
+    private Reboot advance(Reboot reboot, Instant now) throws InterruptedException {
+        if (reboot.phase() == Phase.CANCELLING) {
+            restoreAvailability(reboot);
+            return reboot.in(Phase.STOPPED, now);
+        }
+        View view = store.view();
+        Optional<Node> node = view.nodes().get(reboot.step().nodeId());
+        if (node.isEmpty()) {
+            return cancel(reboot, "the node was removed", now);
+        }
+        // A node that is already rebooting is brought back first.
+        if (reboot.aborted() && reboot.phase().compareTo(Phase.REBOOTING) < 0) {
+            return cancel(reboot, "the reboot was aborted", now);
+        }
+        boolean draining = reboot.phase() == Phase.DRAINING || reboot.phase() == Phase.STOPPING;
+        if (draining && node.get().getSpec().getAvailability() != Availability.DRAIN) {
+            return cancel(reboot, "the node's availability was changed", now);
+        }
+        Consensus consensus = store.consensus().orElseThrow();
+        NodeReadiness readiness = new NodeReadiness(view, consensus.status(), node.get(), now);
+        boolean overdue = now.isAfter(reboot.since().plus(reboot.plan().timeout()));
+        // No reboot begins late, for example in a swarm that was restored from a backup.
+        Reboot next = overdue && reboot.phase().compareTo(Phase.REBOOTING) < 0
+                ? reboot
+                : runPhase(reboot, readiness, consensus);
+        if (overdue && next.phase() == reboot.phase()) {
+            String limit = "timed out after " + GoDuration.print(reboot.plan().timeout());
+            return cancel(reboot, next.message().isEmpty() ? limit : limit + ": " + next.message(), now);
+        }
+        return next;
+    }
+
+    private Reboot runPhase(Reboot reboot, NodeReadiness readiness, Consensus consensus) throws InterruptedException {
+        Instant now = readiness.now();
+        Node node = readiness.node();
+        return switch (reboot.phase()) {
+            case WAITING ->
+                safety(reboot, readiness)
+                        .map(reboot::with)
+                        .orElseGet(() -> reboot.in(Phase.PREPARING, now)
+                                .with(new Reboot.Before(
+                                        node.getDescription().getBootId(),
+                                        node.getSpec().getAvailability().name(),
+                                        node.getSpec().getForceDrain(),
+                                        readiness.workingServices())));
+            case PREPARING -> {
+                changeNode(reboot, spec -> spec.setAvailability(Availability.DRAIN)
+                        .setKeepVolumes(keepsVolumes(reboot)));
+                yield reboot.in(Phase.DRAINING, now);
+            }
+            case DRAINING ->
+                readiness
+                        .tasks(false)
+                        .or(() -> readiness.services(serviceIds(reboot), true))
+                        .or(readiness::volumes)
+                        .or(() -> safety(reboot, readiness))
+                        .or(() -> handOver(reboot, consensus))
+                        .map(reboot::with)
+                        .orElseGet(() -> reboot.in(Phase.STOPPING, now));
+            case STOPPING -> {
+                // The tasks with data stop last, so that the other tasks can use them while they move.
+                changeNode(reboot, spec -> spec.setForceDrain(true));
+                yield readiness
+                        .tasks(true)
+                        .or(() -> safety(reboot, readiness))
+                        .or(() -> handOver(reboot, consensus))
+                        .map(reboot::with)
+                        .orElseGet(() -> reboot.in(Phase.REBOOTING, now));
+            }
+            case REBOOTING -> awaitReturn(reboot, readiness);
+            case ACTIVATING -> {
+                restoreAvailability(reboot);
+                yield reboot.in(Phase.RECOVERING, now);
+            }
+            case RECOVERING ->
+                now.isBefore(reboot.since().plus(ACTIVATION_DELAY))
+                        ? reboot
+                        : readiness
+                                .services(serviceIds(reboot), node.getSpec().getAvailability() != Availability.ACTIVE)
+                                .map(reboot::with)
+                                .orElseGet(() -> reboot.nextStep(now));
+            case CANCELLING, STOPPED, DONE -> reboot;
+        };
+    }
+
+    private static Optional<String> safety(Reboot reboot, NodeReadiness readiness) {
+        return readiness.connection().or(readiness::upgrade).or(() -> readiness.quorum(reboot.step()));
+    }
+
+    private static Optional<String> handOver(Reboot reboot, Consensus consensus) {
+        Consensus.Status status = consensus.status();
+        if (!status.self().equals(reboot.step().nodeId()) || NodeReadiness.losesQuorum(status, status.self())) {
+            return Optional.empty();
+        }
+        // The request follows the stored message, because a former leader cannot write.
+        if (reboot.message().equals(HANDOVER)) {
+            consensus.transferLeadership();
+        }
+        return Optional.of(HANDOVER);
+    }
+
+    private Reboot awaitReturn(Reboot reboot, NodeReadiness readiness) throws InterruptedException {
+        boolean connected = readiness.connection().isEmpty();
+        String bootId = readiness.node().getDescription().getBootId();
+        if (bootId.equals(reboot.before().orElseThrow().bootId())) {
+            Optional<Status> failed =
+                    connected ? ask(reboot, Question.FAILED).filter(Status::yes) : Optional.empty();
+            return failed.isPresent()
+                    ? cancel(reboot, failed.get().reason(), readiness.now())
+                    : reboot.with("the node has not returned from a reboot");
+        }
+        Optional<String> problem = readiness.connection().or(readiness::health);
+        if (problem.isPresent()) {
+            return reboot.with(problem.get());
+        }
+        Status unhealthy = ask(reboot, Question.UNHEALTHY).orElse(new Status(true, "the node does not respond"));
+        return unhealthy.yes() ? reboot.with(unhealthy.reason()) : reboot.in(Phase.ACTIVATING, readiness.now());
+    }
+
+    private Optional<Status> ask(Reboot reboot, Question question) throws InterruptedException {
+        String nodeId = reboot.step().nodeId();
+        RebootAgent.Request request =
+                new RebootAgent.Request(question, reboot.plan().id());
+        return Optional.ofNullable(
+                queries.send(RebootAgent.QUERY, Map.of(nodeId, request)).values().get(nodeId));
+    }
+
+    /** A drain that an admin had started continues to move the volumes. */
+    private static boolean keepsVolumes(Reboot reboot) {
+        return !reboot.plan().moveVolumes()
+                && !reboot.before().orElseThrow().availability().equals(Availability.DRAIN.name());
+    }
+
+    private static List<String> serviceIds(Reboot reboot) {
+        return reboot.before().orElseThrow().serviceIds();
+    }
+
+    private static Reboot cancel(Reboot reboot, String cause, Instant now) {
+        return reboot.in(Phase.CANCELLING, now).with(cause);
+    }
+
+    /** Keeps an availability that an admin has set in the meantime. */
+    private void restoreAvailability(Reboot reboot) {
+        reboot.before()
+                .ifPresent(before -> changeNode(reboot, spec -> {
+                    if (spec.getAvailability() == Availability.DRAIN) {
+                        spec.setAvailability(Availability.valueOf(before.availability()))
+                                .setForceDrain(before.forceDrain())
+                                .clearKeepVolumes();
+                    }
+                }));
+    }
+
+    private void changeNode(Reboot reboot, Consumer<NodeSpec.Builder> change) {
+        store.update(tx -> {
+            tx.nodes().get(reboot.step().nodeId()).ifPresent(node -> {
+                Node.Builder changed = node.toBuilder();
+                change.accept(changed.getSpecBuilder());
+                if (!changed.getSpec().equals(node.getSpec())) {
+                    DrainRules.retry(tx, node.getId());
+                    tx.update(changed.build());
+                }
+            });
+            return null;
+        });
+    }
+}

@@ -1,0 +1,179 @@
+package org.skep.orchestrator.replicated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.orchestrator.OrchestratorFixture;
+import org.skep.protocol.NodeSpec;
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.UpdateConfig;
+import org.skep.protocol.UpdateConfig.UpdateOrder;
+import org.skep.protocol.UpdateStatus;
+import org.skep.store.volume.DrainRules;
+
+class DrainTest {
+
+    private final OrchestratorFixture swarm = new OrchestratorFixture().start();
+
+    private void createAndDrain(int replicas, UpdateOrder order, int parallelism, TaskState outcome) {
+        create(replicas, order, parallelism);
+        swarm.setOutcome("v1", outcome);
+        swarm.drain("n1");
+    }
+
+    private void create(int replicas, UpdateOrder order, int parallelism) {
+        swarm.node("n1");
+        swarm.create(OrchestratorFixture.replicated("web", replicas)
+                .setUpdate(UpdateConfig.newBuilder().setOrder(order).setParallelism(parallelism)));
+        swarm.node("n2");
+        swarm.advance(Duration.ofSeconds(10));
+    }
+
+    private List<String> runningOn() {
+        return swarm.running("web").stream().map(Task::getNodeId).sorted().toList();
+    }
+
+    private Stream<String> errors() {
+        return new DrainRules(swarm.store.view())
+                .blockedTasks("n1").stream().map(task -> task.getDrainFailure().getError());
+    }
+
+    private void letTasksRun() {
+        swarm.setOutcome("v1", TaskState.RUNNING);
+        swarm.advance(Duration.ofSeconds(90));
+    }
+
+    @Test
+    void startFirstKeepsEachTaskUntilItsReplacementHasRun() {
+        createAndDrain(3, UpdateOrder.START_FIRST, 2, TaskState.STARTING);
+        swarm.advance(Duration.ofSeconds(40));
+        swarm.failOver();
+        assertThat(runningOn()).containsExactly("n1", "n1", "n1");
+        assertThat(swarm.active("web")).hasSize(5);
+
+        swarm.setOutcome("v1", TaskState.RUNNING);
+        swarm.advance(Duration.ofSeconds(4));
+        assertThat(runningOn()).containsExactly("n1", "n1", "n1", "n2", "n2");
+
+        swarm.advance(Duration.ofSeconds(8));
+        assertThat(runningOn()).containsExactly("n2", "n2", "n2");
+        assertThat(swarm.slots(swarm.active("web"))).containsExactly(1L, 2L, 3L);
+    }
+
+    @Test
+    void stopFirstStopsNoMoreTasksThanTheParallelism() {
+        createAndDrain(3, UpdateOrder.STOP_FIRST, 1, TaskState.STARTING);
+        swarm.advance(Duration.ofSeconds(40));
+        swarm.failOver();
+        assertThat(runningOn()).containsExactly("n1", "n1");
+
+        letTasksRun();
+        assertThat(runningOn()).containsExactly("n2", "n2", "n2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"START_FIRST, 3", "STOP_FIRST, 2"})
+    void failedReplacementBlocksTheDrainUntilItWorks(UpdateOrder order, int kept) {
+        swarm.limitHistory(0);
+        createAndDrain(3, order, 1, TaskState.FAILED);
+        swarm.advance(Duration.ofSeconds(20));
+        assertThat(runningOn()).hasSize(kept).containsOnly("n1");
+        assertThat(errors()).isNotEmpty().allMatch(error -> error.contains("failed"));
+
+        letTasksRun();
+        assertThat(runningOn()).containsExactly("n2", "n2", "n2");
+        assertThat(errors()).isEmpty();
+    }
+
+    @Test
+    void replacementThatExitsSoonAfterItsStartReplacesNothing() {
+        createAndDrain(1, UpdateOrder.START_FIRST, 1, TaskState.RUNNING);
+        swarm.advance(Duration.ofSeconds(2));
+        swarm.end(swarm.running("web").get(1), TaskState.FAILED);
+        swarm.advance(Duration.ofSeconds(30));
+
+        assertThat(runningOn()).containsExactly("n1");
+        assertThat(errors()).containsExactly("the replacement failed: task: non-zero exit (1)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"START_FIRST", "STOP_FIRST"})
+    void forcedDrainStopsAllTasksAtOnce(UpdateOrder order) {
+        createAndDrain(3, order, 1, TaskState.STARTING);
+        swarm.changeNode("n1", node -> node.setSpec(node.getSpec().toBuilder().setForceDrain(true)));
+
+        assertThat(runningOn()).isEmpty();
+        assertThat(swarm.slots(swarm.active("web"))).containsExactly(1L, 2L, 3L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"START_FIRST", "STOP_FIRST"})
+    void tasksThatFitNowhereStopOnceAllNodesHaveConnected(UpdateOrder order) {
+        create(3, order, 1);
+        setState("n2", NodeStatus.State.UNKNOWN);
+        swarm.drain("n1");
+        Task.Builder pending = swarm.active("web").stream()
+                .filter(task -> task.getNodeId().isEmpty())
+                .findFirst()
+                .orElseThrow()
+                .toBuilder();
+        pending.getStatusBuilder().setState(TaskState.PENDING).setErr("no suitable node");
+        swarm.store.write(tx -> tx.update(pending.build()));
+        swarm.advance(Duration.ofSeconds(10));
+        assertThat(runningOn()).hasSizeGreaterThanOrEqualTo(2);
+
+        swarm.down("n2");
+        swarm.advance(Duration.ofSeconds(2));
+        assertThat(runningOn()).isEmpty();
+        assertThat(swarm.slots(swarm.active("web"))).containsExactly(1L, 2L, 3L);
+    }
+
+    private void setState(String id, NodeStatus.State state) {
+        swarm.changeNode(id, node -> node.setStatus(NodeStatus.newBuilder().setState(state)));
+    }
+
+    @Test
+    void activatingTheNodeEndsTheMove() {
+        createAndDrain(2, UpdateOrder.START_FIRST, 1, TaskState.STARTING);
+        List<String> ids = swarm.running("web").stream().map(Task::getId).toList();
+        swarm.changeNode(
+                "n1", node -> node.setSpec(node.getSpec().toBuilder().setAvailability(NodeSpec.Availability.ACTIVE)));
+        letTasksRun();
+
+        assertThat(swarm.active("web")).extracting(Task::getId).isEqualTo(ids);
+        assertThat(swarm.tasks("web")).noneMatch(Task::hasRelocation);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"START_FIRST", "STOP_FIRST"})
+    void updateDuringADrainLeavesOneNewTaskInEachSlot(UpdateOrder order) {
+        createAndDrain(3, order, 1, TaskState.STARTING);
+        swarm.image("web", "v2");
+        letTasksRun();
+
+        assertThat(runningOn()).containsExactly("n2", "n2", "n2");
+        assertThat(swarm.images("web")).containsOnly("v2");
+        assertThat(swarm.service("web").getUpdateStatus().getState()).isEqualTo(UpdateStatus.UpdateState.COMPLETED);
+    }
+
+    @Test
+    void drainDuringAPausedUpdateKeepsTheOldRevision() {
+        create(2, UpdateOrder.START_FIRST, 1);
+        swarm.setOutcome("v2", TaskState.FAILED);
+        swarm.image("web", "v2");
+        swarm.advance(Duration.ofSeconds(10));
+        assertThat(swarm.service("web").getUpdateStatus().getState()).isEqualTo(UpdateStatus.UpdateState.PAUSED);
+
+        swarm.drain("n1");
+        swarm.advance(Duration.ofSeconds(30));
+        assertThat(runningOn()).containsExactly("n2", "n2");
+        assertThat(swarm.images("web")).containsOnly("v1");
+    }
+}
