@@ -33,7 +33,9 @@ enum SettingKey {
     LOG_LEVEL("log-level", "LEVEL", "Log level: error, warn, info, debug or trace (default: info)"),
     UPGRADE_KEY("upgrade-key", "FILE", "Public key that upgrade archives must be signed with"),
     REBOOT_COMMAND(
-            "reboot-command", "COMMAND", "Shell command with which 'node reboot' reboots this host (default: shutdown -r now)"),
+            "reboot-command",
+            "COMMAND",
+            "Shell command with which 'node reboot' reboots this host (default: shutdown -r now)"),
     BACKUP_DIR("backup-dir", "DIR", "Directory for scheduled swarm backups, written while this node is a manager"),
     BACKUP_PASSPHRASE_FILE(
             "backup-passphrase-file", "FILE", "File whose first line is the passphrase for scheduled backups"),

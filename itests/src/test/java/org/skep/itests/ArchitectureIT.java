@@ -112,7 +112,15 @@ class ArchitectureIT {
             Map.entry("org.skep.doctor", Set.of("api", "control", "shell")),
             Map.entry(
                     "org.skep.reboot",
-                    Set.of("protocol", "api", "store", "control", "control.server", "agent", "shell")),
+                    Set.of(
+                            "protocol",
+                            "api",
+                            "store",
+                            "control",
+                            "control.server",
+                            "agent",
+                            "scheduler.filter",
+                            "shell")),
             Map.entry("org.skep.alerts", Set.of("api")),
             Map.entry("org.skep.history", Set.of("api")),
             Map.entry("org.skep.ingress", Set.of("api")),

@@ -44,8 +44,12 @@ public final class MaintenanceBench {
             boolean counted = peer.traffic().requests() > 0;
             print("reboot of four hosts|%.0f|s|%.0f", skep.seconds(), peer.seconds());
             print("time without a container of the service|%.1f|s|%.1f", skep.downtime(), peer.downtime());
-            print("requests|%d||%s", skep.traffic().requests(), counted ? peer.traffic().requests() : "");
-            print("of which failed|%d||%s", skep.traffic().failures(), counted ? peer.traffic().failures() : "");
+            print(
+                    "requests|%d||%s",
+                    skep.traffic().requests(), counted ? peer.traffic().requests() : "");
+            print(
+                    "of which failed|%d||%s",
+                    skep.traffic().failures(), counted ? peer.traffic().failures() : "");
             done = true;
         } finally {
             hosts.close(!done);
@@ -62,7 +66,8 @@ public final class MaintenanceBench {
         Result result;
         try (MovingDatabase database = new MovingDatabase(hosts, swarm)) {
             FaultySite.createRouted(swarm, "");
-            MultiHostBench.await(() -> swarm.skep("doctor --format {{.Severity}}").lines().noneMatch("error"::equals));
+            MultiHostBench.await(
+                    () -> swarm.skep("doctor --format {{.Severity}}").lines().noneMatch("error"::equals));
             print("doctor|%.1f|s|", MultiHostBench.timeUntil(() -> swarm.skep("doctor"), () -> true));
             RebootingHosts reboots = new RebootingHosts(hosts, 80, RATE_PER_HOST);
             Instant start = Instant.now();
@@ -110,9 +115,10 @@ public final class MaintenanceBench {
     }
 
     private static void setAvailability(SwarmMode docker, VirtualHost via, VirtualHost node, String availability) {
-        MultiHostBench.await(() -> docker.run(via, List.of("node", "update", "--availability", availability, node.name()))
-                        .status()
-                == 0);
+        MultiHostBench.await(
+                () -> docker.run(via, List.of("node", "update", "--availability", availability, node.name()))
+                                .status()
+                        == 0);
     }
 
     private Result result(Instant start, RebootingHosts reboots) {

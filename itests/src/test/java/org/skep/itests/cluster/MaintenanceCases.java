@@ -39,7 +39,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
         assertThat(swarm.skep("node reboot --all --if-required")).contains("no node requires a reboot");
         leader.run("touch", "/run/reboot-required").expectSuccess();
         assertThat(leader.skep("node reboot --all --if-required").expect(1).err())
-                .contains("not confirmed");
+                .contains("no input");
 
         RebootingHosts reboots = new RebootingHosts(hosts, 80, 10);
         RebootingHosts.Traffic traffic;
@@ -85,12 +85,13 @@ abstract class MaintenanceCases extends SharedSwarmCases {
         assertThat(findings(via, 0)).contains("warning backups : no usable backup contains: state");
 
         List<String> programs = List.of("rsync", "restic", "haproxy", "nft");
-        host.run("nft", "add table inet test; add chain inet test in { type filter hook input priority 0; };"
-                        + " add rule inet test in udp dport 4789 drop")
+        host.run(
+                        "nft",
+                        "add table inet test; add chain inet test in { type filter hook input priority 0; };"
+                                + " add rule inet test in udp dport 4789 drop")
                 .expectSuccess();
         try {
-            assertThat(findings(via, 1))
-                    .containsPattern("error network-paths " + host + ": .* not over UDP port 4789");
+            assertThat(findings(via, 1)).containsPattern("error network-paths " + host + ": .* not over UDP port 4789");
             host.run("nft", "delete table inet test").expectSuccess();
 
             programs.forEach(program -> host.run("sh", "-c", "mount --bind /bin/false $(command -v $0)", program)
@@ -115,8 +116,8 @@ abstract class MaintenanceCases extends SharedSwarmCases {
         VirtualHost via = swarm.leader();
         List<VirtualHost> others = swarm.followers();
         others.get(0).unplug();
-        SwarmFixture.eventually("the node is reported", () -> findings(via, 1)
-                .contains("error node " + others.get(0) + ": "));
+        SwarmFixture.eventually(
+                "the node is reported", () -> findings(via, 1).contains("error node " + others.get(0) + ": "));
 
         others.get(1).unplug();
         SwarmFixture.eventually("the quorum is reported", () -> findings(via, 1)
@@ -127,11 +128,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
     @Test
     void archiveHasTheLogsOfAllNodesAndNoSecrets() {
         List<String> secrets = List.of(
-                "planted-secret",
-                "planted-variable",
-                "planted-config",
-                swarm.token("worker"),
-                swarm.token("manager"));
+                "planted-secret", "planted-variable", "planted-config", swarm.token("worker"), swarm.token("manager"));
         swarm.createSecret("planted", secrets.get(0));
         swarm.anyManager()
                 .skepd()

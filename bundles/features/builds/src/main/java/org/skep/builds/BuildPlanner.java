@@ -114,8 +114,7 @@ final class BuildPlanner {
             throw invalid(key, "the builds depend on each other: " + String.join(" -> ", path), "");
         }
         List<String> members = builtServices()
-                .filter(other ->
-                        needed.contains(other) && definition(other).equals(definition))
+                .filter(other -> needed.contains(other) && definition(other).equals(definition))
                 .toList();
         List<String> tags = members.stream()
                 .flatMap(member -> tags(member).stream())

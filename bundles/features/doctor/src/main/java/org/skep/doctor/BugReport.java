@@ -62,7 +62,8 @@ public final class BugReport {
                                     .filter(result -> result.finding().node().equals(Optional.of(host.name())))
                                     .toList()));
                     boolean unique = nodes.stream()
-                            .noneMatch(other -> !other.equals(host) && other.name().equals(host.name()));
+                            .noneMatch(
+                                    other -> !other.equals(host) && other.name().equals(host.name()));
                     String directory = fileName(unique ? host.name() : host.name() + "-" + host.id());
                     for (Map.Entry<String, String> file : files.entrySet()) {
                         add(tar, directory + "/" + fileName(file.getKey()), file.getValue());

@@ -20,8 +20,15 @@ public final class CheckRunner {
 
     private CheckRunner() {}
 
+    private static final String UNCHECKED = "Problems can go unnoticed.";
+
     /** A finding, with the name of its check. */
-    public record Result(String check, Finding finding) {}
+    public record Result(String check, Finding finding) {
+
+        boolean isFailureOfCheck() {
+            return finding.effect().equals(UNCHECKED);
+        }
+    }
 
     static List<Result> run(List<? extends Check> checks, Duration timeout) throws InterruptedException {
         ExecutorService threads = newThreads();
@@ -62,7 +69,7 @@ public final class CheckRunner {
                 problem = "the check failed: " + describe(e.getCause());
             }
         }
-        return List.of(Finding.error(problem, "Problems can go unnoticed.", "See \"node logs NODE\"."));
+        return List.of(Finding.error(problem, UNCHECKED, "See \"node logs NODE\"."));
     }
 
     static String describe(Throwable failure) {

@@ -77,7 +77,9 @@ public final class DaemonLog implements NodeQueryHandler<DaemonLog.Request, Daem
         while (true) {
             List<LogFile> files = list();
             try {
-                Chunk chunk = read(files, request.position().isPresent() ? request.position().get() : start(files, request));
+                Chunk chunk = read(
+                        files,
+                        request.position().isPresent() ? request.position().get() : start(files, request));
                 if (keys(files).equals(keys(list()))) {
                     return chunk;
                 }
@@ -153,7 +155,8 @@ public final class DaemonLog implements NodeQueryHandler<DaemonLog.Request, Daem
     private static boolean isSince(StringBuilder line, Instant since) {
         try {
             int end = line.indexOf(" ");
-            return end > 0 && !OffsetDateTime.parse(line.substring(0, end)).toInstant().isBefore(since);
+            return end > 0
+                    && !OffsetDateTime.parse(line.substring(0, end)).toInstant().isBefore(since);
         } catch (DateTimeParseException e) {
             return false;
         }
@@ -171,7 +174,8 @@ public final class DaemonLog implements NodeQueryHandler<DaemonLog.Request, Daem
         }
         boolean full = bytes.length == CHUNK_BYTES;
         if (!full && index < files.size() - 1) {
-            return new Chunk(text(bytes, bytes.length), new Position(files.get(index + 1).key(), 0), true);
+            return new Chunk(
+                    text(bytes, bytes.length), new Position(files.get(index + 1).key(), 0), true);
         }
         // The last line may be incomplete.
         int length = bytes.length;

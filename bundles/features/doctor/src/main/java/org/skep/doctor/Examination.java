@@ -75,6 +75,7 @@ public final class Examination {
                             ofNodes.stream(),
                             ofSwarm.get().stream()
                                     .filter(result -> wholeSwarm
+                                            || result.isFailureOfCheck()
                                             || result.finding()
                                                     .node()
                                                     .filter(names::contains)
@@ -135,7 +136,8 @@ public final class Examination {
         Instant received = Instant.now();
         List<Result> results = new ArrayList<>();
         for (Host host : nodes) {
-            Instant time = reports.containsKey(host.id()) ? reports.get(host.id()).time() : sent;
+            Instant time =
+                    reports.containsKey(host.id()) ? reports.get(host.id()).time() : sent;
             boolean behind = time.isBefore(sent);
             Duration offset = behind ? Duration.between(time, sent) : Duration.between(received, time);
             if (offset.compareTo(MAX_CLOCK_OFFSET) > 0) {

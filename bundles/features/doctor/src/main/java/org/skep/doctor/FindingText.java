@@ -33,7 +33,8 @@ final class FindingText {
     }
 
     static String summary(List<Result> results, int nodes) {
-        long errors = results.stream().filter(result -> result.finding().error()).count();
+        long errors =
+                results.stream().filter(result -> result.finding().error()).count();
         return "checked " + count(nodes, "node") + ": "
                 + (results.isEmpty()
                         ? "no problems"

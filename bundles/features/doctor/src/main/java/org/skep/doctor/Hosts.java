@@ -86,7 +86,8 @@ public final class Hosts {
                 .filter(found -> !found.isEmpty())
                 .findFirst()
                 .orElseThrow(() -> view().isPresent()
-                        ? SkepException.user(ErrorCodes.NOT_FOUND, "node " + reference + " not found", "see \"node ls\"")
+                        ? SkepException.user(
+                                ErrorCodes.NOT_FOUND, "node " + reference + " not found", "see \"node ls\"")
                         : SkepException.state(
                                 ErrorCodes.NOT_A_MANAGER,
                                 "cannot reach node " + reference + ": this node is not a swarm manager",

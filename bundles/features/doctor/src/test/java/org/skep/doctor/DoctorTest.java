@@ -110,7 +110,8 @@ class DoctorTest {
         swarm.loseLeader();
 
         assertThat(lines(run()))
-                .contains("ERROR [node] worker1: the swarm has no quorum", "ERROR [restic] manager1: restic is missing");
+                .contains(
+                        "ERROR [node] worker1: the swarm has no quorum", "ERROR [restic] manager1: restic is missing");
     }
 
     @Test
@@ -126,7 +127,8 @@ class DoctorTest {
 
         assertThat(CheckRunner.run(broken, Duration.ofSeconds(1)))
                 .extracting(result -> result.finding().problem())
-                .containsExactly("the check failed: java.io.IOException: no such file", "the check did not finish in 1 s");
+                .containsExactly(
+                        "the check failed: java.io.IOException: no such file", "the check did not finish in 1 s");
     }
 
     @Test
@@ -142,7 +144,8 @@ class DoctorTest {
         assertThat(new JavaCheck("1", link, () -> 90).run())
                 .extracting(Finding::problem)
                 .containsExactly(
-                        "Java was updated or removed after skepd started", "the heap is 90% full after a garbage collection");
+                        "Java was updated or removed after skepd started",
+                        "the heap is 90% full after a garbage collection");
         assertThat(new JavaCheck("1", directory, () -> 50).run()).isEmpty();
     }
 }

@@ -12,8 +12,9 @@ import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.placement.NodeRules;
-import org.skep.protocol.placement.Outdated;
+import org.skep.scheduler.filter.NodeFilter;
+import org.skep.scheduler.filter.NodeInfo;
+import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.store.View;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
@@ -55,18 +56,35 @@ record Interruptions(View view, boolean moveVolumes) {
                 .anyMatch(task -> VolumeUse.isActive(task)
                         && task.getStatus().getState() == TaskState.RUNNING
                         && !task.getNodeId().equals(node.getId()));
+        if (!ServiceDefaults.startsFirst(spec.getUpdate(), spec)
+                && spec.hasReplicated()
+                && view.tasks().ofService(service.getId()).stream()
+                        .anyMatch(task -> VolumeUse.isActive(task)
+                                && task.getStatus().getState() != TaskState.RUNNING
+                                && task.getCrashLoop().getFailures() > 0)) {
+            return Optional.of("has a failing replica, which can block the drain");
+        }
         if (runsElsewhere) {
             return Optional.empty();
         }
-        boolean hasOtherNode = view.nodes().all().stream()
-                .anyMatch(other -> !other.getId().equals(node.getId())
-                        && NodeRules.takesNewTasks(other)
-                        && Outdated.meetsConstraints(other, service));
-        if (!hasOtherNode || spec.hasGlobal()) {
+        if (spec.hasGlobal() || !fitsElsewhere(tasks.get(0))) {
             return Optional.of("stops until the node returns, because no other node can run it");
         }
         long parallelism = spec.hasUpdate() ? spec.getUpdate().getParallelism() : 1;
         return Optional.of("stops until its replacement runs, because its update order is stop-first")
-                .filter(reason -> !ServiceDefaults.startsFirst(spec.getUpdate(), spec) && (parallelism == 0 || parallelism >= tasks.size()));
+                .filter(reason -> !ServiceDefaults.startsFirst(spec.getUpdate(), spec)
+                        && (parallelism == 0 || parallelism >= tasks.size()));
+    }
+
+    private boolean fitsElsewhere(Task task) {
+        TaskRequirements requirements = TaskRequirements.of(new VolumeUse(view).replacement(task), view);
+        return view.nodes().all().stream()
+                .filter(other -> !other.getId().equals(task.getNodeId()))
+                .anyMatch(other -> {
+                    NodeInfo info = new NodeInfo(other.getId());
+                    info.setNode(other);
+                    view.tasks().onNode(other.getId()).forEach(info::add);
+                    return NodeFilter.findRejecting(info, requirements).isEmpty();
+                });
     }
 }

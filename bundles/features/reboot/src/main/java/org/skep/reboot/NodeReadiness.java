@@ -3,6 +3,7 @@ package org.skep.reboot;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -15,6 +16,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.SlotHealth;
+import org.skep.protocol.placement.SlotHealth.State;
 import org.skep.protocol.upgrade.UpgradeOrder;
 import org.skep.store.Consensus;
 import org.skep.store.Quorum;
@@ -25,9 +27,6 @@ import org.skep.store.volume.VolumeUse;
 
 /** Finds what the reboot of one node must wait for. Each method returns a clause for users, or empty. */
 record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
-
-    /** Writes continue meanwhile, so a manager is never completely up to date. */
-    private static final long MAX_LOG_LAG = 1_000;
 
     Optional<String> connection() {
         return problemIf(node.getStatus().getState() != NodeStatus.State.READY, "the node is not connected");
@@ -49,7 +48,7 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
 
     Optional<String> quorum(Reboot.Step step) {
         long others = raft.members().stream()
-                .filter(member -> !member.nodeId().equals(node.getId()) && isActive(member))
+                .filter(member -> !member.nodeId().equals(node.getId()) && raft.isCaughtUpVoter(member.nodeId()))
                 .count();
         boolean accepted = step.losesQuorum() && losesQuorum(raft, node.getId());
         return problemIf(
@@ -61,16 +60,8 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
         String problem = node.getDescription().getProblem();
         return problemIf(!problem.isEmpty(), problem)
                 .or(() -> problemIf(
-                        node.getRole() == NodeRole.NODE_ROLE_MANAGER
-                                && raft.members().stream()
-                                        .noneMatch(member -> member.nodeId().equals(node.getId()) && isActive(member)),
+                        node.getRole() == NodeRole.NODE_ROLE_MANAGER && !raft.isCaughtUpVoter(node.getId()),
                         "the manager has not rejoined the quorum"));
-    }
-
-    private boolean isActive(Consensus.Member member) {
-        return member.voter()
-                && (member.nodeId().equals(raft.self())
-                        || member.reachable() && raft.commitIndex() - member.matchIndex() < MAX_LOG_LAG);
     }
 
     /** @param withData whether to include the tasks that run until the drain is forced */
@@ -106,37 +97,43 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
                 .findFirst();
     }
 
-    /** Returns the services with tasks on the node. A service that is already broken must not stop the reboot. */
-    List<String> workingServices() {
-        return liveTasks()
-                .map(Task::getServiceId)
-                .distinct()
-                .filter(id -> slots(id).allMatch(slot ->
-                        slot.state() == SlotHealth.State.HEALTHY || slot.state() == SlotHealth.State.STARTING))
-                .toList();
+    /** Counts the working slots of each service that has a task on the node, by the service's ID. */
+    Map<String, Integer> workingSlots() {
+        return liveTasks().map(Task::getServiceId).distinct().collect(Collectors.toMap(id -> id, id -> (int) slots(id)
+                .filter(slot -> slot.state() == State.HEALTHY || slot.state() == State.STARTING)
+                .count()));
     }
 
-    /** @param mayWait whether a task may be pending, because the node is not active */
-    Optional<String> services(List<String> serviceIds, boolean mayWait) {
-        return serviceIds.stream()
-                .flatMap(this::slots)
-                .filter(slot -> slot.state() != SlotHealth.State.HEALTHY
-                        && !(mayWait && slot.state() == SlotHealth.State.UNSCHEDULABLE))
-                .map(SlotHealth::reason)
-                .findFirst();
+    /**
+     * Finds a service that has fewer healthy slots than before. Slots that were already broken do not count.
+     *
+     * @param mayWait whether a task may be pending, because the node is not active
+     */
+    Optional<String> services(Map<String, Integer> workingSlots, boolean mayWait) {
+        for (Map.Entry<String, Integer> before : new TreeMap<>(workingSlots).entrySet()) {
+            List<SlotHealth> slots = slots(before.getKey()).toList();
+            List<SlotHealth> missing = slots.stream()
+                    .filter(slot -> slot.state() != State.HEALTHY && !(mayWait && slot.state() == State.UNSCHEDULABLE))
+                    .sorted(Comparator.comparing(SlotHealth::state))
+                    .toList();
+            if (!missing.isEmpty()
+                    && (missing.get(0).state() == State.STARTING
+                            || slots.size() - missing.size() < before.getValue())) {
+                return Optional.of(missing.get(0).reason());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns all slots of a replicated service, and this node's slot of a global service. */
     private Stream<SlotHealth> slots(String serviceId) {
-        return view.services().get(serviceId).stream()
-                .flatMap(service -> view.tasks().ofService(serviceId).stream()
-                        .filter(task -> service.getSpec().hasReplicated()
-                                || service.getSpec().hasGlobal()
-                                        && task.getNodeId().equals(node.getId()))
-                        .collect(Collectors.groupingBy(Task::getSlot, TreeMap::new, Collectors.toList()))
-                        .values()
-                        .stream()
-                        .map(tasks -> SlotHealth.of(service, tasks, now)));
+        return view.services().get(serviceId).stream().flatMap(service -> view.tasks().ofService(serviceId).stream()
+                .filter(task -> service.getSpec().hasReplicated()
+                        || service.getSpec().hasGlobal() && task.getNodeId().equals(node.getId()))
+                .collect(Collectors.groupingBy(Task::getSlot, TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(tasks -> new DrainRules(view).slotHealth(now).of(service, tasks)));
     }
 
     static Optional<String> problemIf(boolean holds, String problem) {

@@ -81,7 +81,9 @@ public final class NodeReboot implements ShellCommand {
             description = "Exit immediately instead of waiting for the reboots")
     private boolean detach;
 
-    @Option(names = "--abort", description = "Reboot no further nodes, or dismiss the alert of a reboot that has stopped")
+    @Option(
+            names = "--abort",
+            description = "Reboot no further nodes, or dismiss the alert of a reboot that has stopped")
     private boolean abort;
 
     private final Control control;
@@ -132,7 +134,8 @@ public final class NodeReboot implements ShellCommand {
         swarm.view();
         RebootPlanner planner = new RebootPlanner(
                 store.localView(), store.consensus().orElseThrow().status(), queries);
-        List<Reboot.Step> steps = planner.steps(nodes, ifRequired).stream().distinct().toList();
+        List<Reboot.Step> steps =
+                planner.steps(nodes, ifRequired).stream().distinct().toList();
         if (steps.isEmpty()) {
             return Outcome.text("no node requires a reboot");
         }
@@ -167,12 +170,15 @@ public final class NodeReboot implements ShellCommand {
         AtomicReference<String> printed = new AtomicReference<>("");
         Reboot last = WaitLoop.every(POLL_INTERVAL, () -> Reboot.stored(swarm.localView())
                         .filter(stored -> stored.plan().id().equals(first.plan().id()))
-                        .or(() -> Optional.of(first).filter(stored -> printed.get().isEmpty()))
+                        .or(() -> Optional.of(first)
+                                .filter(stored -> printed.get().isEmpty()))
                         .orElseThrow(() -> SkepException.state(
                                 "REBOOT_REPLACED", "another reboot has been started", "run \"node reboot\"")))
                 .progress(reboot -> {
                     String line = reboot.describe();
-                    if (!detach && !reboot.hasEnded() && !printed.getAndSet(line).equals(line)) {
+                    if (!detach
+                            && !reboot.hasEnded()
+                            && !printed.getAndSet(line).equals(line)) {
                         session.err().println(line);
                     }
                 })

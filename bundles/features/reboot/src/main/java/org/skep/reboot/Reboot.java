@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.SwarmView;
@@ -29,8 +30,8 @@ public record Reboot(
     /** @param losesQuorum whether the admin has accepted that the swarm has no quorum while the node is down */
     public record Step(String nodeId, String hostname, boolean losesQuorum) {}
 
-    /** @param serviceIds the working services that had a task on the node */
-    public record Before(String bootId, String availability, boolean forceDrain, List<String> serviceIds) {}
+    /** @param workingSlots the number of working slots of each service that had a task on the node, by its ID */
+    public record Before(String bootId, String availability, boolean forceDrain, Map<String, Integer> workingSlots) {}
 
     /** The phases up to {@link #RECOVERING} are those of one step, in their order. */
     public enum Phase {

@@ -2,7 +2,6 @@ package org.skep.reboot;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -107,7 +106,7 @@ public final class RebootController implements Controller {
             return cancel(reboot, "the reboot was aborted", now);
         }
         boolean draining = reboot.phase() == Phase.DRAINING || reboot.phase() == Phase.STOPPING;
-        if (draining && node.get().getSpec().getAvailability() != Availability.DRAIN) {
+        if (draining && !hasOwnDrain(reboot, node.get().getSpec())) {
             return cancel(reboot, "the node's availability was changed", now);
         }
         Consensus consensus = store.consensus().orElseThrow();
@@ -129,23 +128,21 @@ public final class RebootController implements Controller {
         Node node = readiness.node();
         return switch (reboot.phase()) {
             case WAITING ->
-                safety(reboot, readiness)
-                        .map(reboot::with)
-                        .orElseGet(() -> reboot.in(Phase.PREPARING, now)
-                                .with(new Reboot.Before(
-                                        node.getDescription().getBootId(),
-                                        node.getSpec().getAvailability().name(),
-                                        node.getSpec().getForceDrain(),
-                                        readiness.workingServices())));
+                safety(reboot, readiness).map(reboot::with).orElseGet(() -> reboot.in(Phase.PREPARING, now)
+                        .with(new Reboot.Before(
+                                node.getDescription().getBootId(),
+                                node.getSpec().getAvailability().name(),
+                                node.getSpec().getForceDrain(),
+                                readiness.workingSlots())));
             case PREPARING -> {
-                changeNode(reboot, spec -> spec.setAvailability(Availability.DRAIN)
-                        .setKeepVolumes(keepsVolumes(reboot)));
+                changeNode(
+                        reboot, spec -> spec.setAvailability(Availability.DRAIN).setKeepVolumes(keepsVolumes(reboot)));
                 yield reboot.in(Phase.DRAINING, now);
             }
             case DRAINING ->
                 readiness
                         .tasks(false)
-                        .or(() -> readiness.services(serviceIds(reboot), true))
+                        .or(() -> readiness.services(workingSlots(reboot), true))
                         .or(readiness::volumes)
                         .or(() -> safety(reboot, readiness))
                         .or(() -> handOver(reboot, consensus))
@@ -170,7 +167,7 @@ public final class RebootController implements Controller {
                 now.isBefore(reboot.since().plus(ACTIVATION_DELAY))
                         ? reboot
                         : readiness
-                                .services(serviceIds(reboot), node.getSpec().getAvailability() != Availability.ACTIVE)
+                                .services(workingSlots(reboot), node.getSpec().getAvailability() != Availability.ACTIVE)
                                 .map(reboot::with)
                                 .orElseGet(() -> reboot.nextStep(now));
             case CANCELLING, STOPPED, DONE -> reboot;
@@ -197,8 +194,7 @@ public final class RebootController implements Controller {
         boolean connected = readiness.connection().isEmpty();
         String bootId = readiness.node().getDescription().getBootId();
         if (bootId.equals(reboot.before().orElseThrow().bootId())) {
-            Optional<Status> failed =
-                    connected ? ask(reboot, Question.FAILED).filter(Status::yes) : Optional.empty();
+            Optional<Status> failed = connected ? ask(reboot, Question.FAILED).filter(Status::yes) : Optional.empty();
             return failed.isPresent()
                     ? cancel(reboot, failed.get().reason(), readiness.now())
                     : reboot.with("the node has not returned from a reboot");
@@ -215,8 +211,14 @@ public final class RebootController implements Controller {
         String nodeId = reboot.step().nodeId();
         RebootAgent.Request request =
                 new RebootAgent.Request(question, reboot.plan().id());
-        return Optional.ofNullable(
-                queries.send(RebootAgent.QUERY, Map.of(nodeId, request)).values().get(nodeId));
+        return Optional.ofNullable(queries.send(RebootAgent.QUERY, Map.of(nodeId, request))
+                .values()
+                .get(nodeId));
+    }
+
+    /** {@code node drain} replaces a drain that keeps the volumes. */
+    private static boolean hasOwnDrain(Reboot reboot, NodeSpec spec) {
+        return spec.getAvailability() == Availability.DRAIN && spec.getKeepVolumes() == keepsVolumes(reboot);
     }
 
     /** A drain that an admin had started continues to move the volumes. */
@@ -225,8 +227,8 @@ public final class RebootController implements Controller {
                 && !reboot.before().orElseThrow().availability().equals(Availability.DRAIN.name());
     }
 
-    private static List<String> serviceIds(Reboot reboot) {
-        return reboot.before().orElseThrow().serviceIds();
+    private static Map<String, Integer> workingSlots(Reboot reboot) {
+        return reboot.before().orElseThrow().workingSlots();
     }
 
     private static Reboot cancel(Reboot reboot, String cause, Instant now) {
@@ -237,7 +239,7 @@ public final class RebootController implements Controller {
     private void restoreAvailability(Reboot reboot) {
         reboot.before()
                 .ifPresent(before -> changeNode(reboot, spec -> {
-                    if (spec.getAvailability() == Availability.DRAIN) {
+                    if (hasOwnDrain(reboot, spec.build())) {
                         spec.setAvailability(Availability.valueOf(before.availability()))
                                 .setForceDrain(before.forceDrain())
                                 .clearKeepVolumes();

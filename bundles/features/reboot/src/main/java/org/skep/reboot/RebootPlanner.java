@@ -54,7 +54,8 @@ record RebootPlanner(View view, Consensus.Status raft, NodeQueries queries) {
                 .sorted(Comparator.comparing(RebootPlanner::isManager)
                         .thenComparing(node -> raft.leader().equals(Optional.of(node.getId())))
                         .thenComparing(Names::of, new NaturalOrder()))
-                .map(node -> new Reboot.Step(node.getId(), Names.of(node), NodeReadiness.losesQuorum(raft, node.getId())))
+                .map(node ->
+                        new Reboot.Step(node.getId(), Names.of(node), NodeReadiness.losesQuorum(raft, node.getId())))
                 .toList();
     }
 

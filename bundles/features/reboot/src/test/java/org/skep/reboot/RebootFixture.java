@@ -93,7 +93,8 @@ final class RebootFixture implements AutoCloseable {
 
         @Override
         public RebootAgent.Status handle(RebootAgent.Request request) {
-            return new RebootAgent.Status(yes.containsKey(request.question()), yes.getOrDefault(request.question(), ""));
+            return new RebootAgent.Status(
+                    yes.containsKey(request.question()), yes.getOrDefault(request.question(), ""));
         }
     }
 
@@ -140,20 +141,31 @@ final class RebootFixture implements AutoCloseable {
 
     /** @param volume empty for a service without data */
     void create(String name, int replicas, UpdateOrder order, String volume) throws InterruptedException {
-        ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+        create(name, replicas, order, volume, ServiceSpec.newBuilder());
+    }
+
+    void create(String name, int replicas, UpdateOrder order, String volume, ServiceSpec.Builder spec)
+            throws InterruptedException {
         spec.getAnnotationsBuilder().setName(name);
         spec.getReplicatedBuilder().setReplicas(replicas);
         spec.getUpdateBuilder().setParallelism(1).setOrder(order);
         ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder();
         if (!volume.isEmpty()) {
-            container.addMountsBuilder().setType(Mount.Type.VOLUME).setSource(volume).setTarget("/data");
+            container
+                    .addMountsBuilder()
+                    .setType(Mount.Type.VOLUME)
+                    .setSource(volume)
+                    .setTarget("/data");
             Volume.Builder stored = Volume.newBuilder().setId(volume).setSearched(true);
-            stored.getSpecBuilder().setRelocate(RelocatePolicy.COPY).getAnnotationsBuilder().setName(volume);
+            stored.getSpecBuilder()
+                    .setRelocate(RelocatePolicy.COPY)
+                    .getAnnotationsBuilder()
+                    .setName(volume);
             stored.getSpecBuilder().getDriverBuilder().setName("local");
             store.write(tx -> tx.create(stored.build()));
         }
-        store.write(tx ->
-                tx.create(Service.newBuilder().setId(name).setSpec(spec).build()));
+        store.write(
+                tx -> tx.create(Service.newBuilder().setId(name).setSpec(spec).build()));
         advance(10);
     }
 
@@ -193,10 +205,8 @@ final class RebootFixture implements AutoCloseable {
     void advance(int seconds) throws InterruptedException {
         for (int i = 0; i < seconds; i++) {
             loops.advance(Duration.ofSeconds(1));
-            store.write(tx -> tx.tasks().all().stream()
-                    .filter(VolumeUse::isLive)
-                    .toList()
-                    .forEach(task -> tx.update(run(task))));
+            store.write(tx ->
+                    tx.tasks().all().stream().filter(VolumeUse::isLive).toList().forEach(task -> tx.update(run(task))));
             new RebootController(control.store(), queries).reconcile(swarm);
         }
     }

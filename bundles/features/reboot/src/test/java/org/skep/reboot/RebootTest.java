@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.store.Consensus.Member;
 
@@ -41,7 +42,9 @@ class RebootTest {
 
     private void setManagerReachable(boolean reachable) {
         swarm.consensus.members(
-                new Member("m1", true, true, 10), new Member("m2", true, true, 10), new Member("m3", true, reachable, 10));
+                new Member("m1", true, true, 10),
+                new Member("m2", true, true, 10),
+                new Member("m3", true, reachable, 10));
     }
 
     private void assertActive(String node) {
@@ -193,10 +196,47 @@ class RebootTest {
 
         boot("w1");
         swarm.advance(30);
-        assertThat(swarm.reboot().describe()).isEqualTo("the reboot stopped at node m2 (2 of 2): the reboot was aborted");
+        assertThat(swarm.reboot().describe())
+                .isEqualTo("the reboot stopped at node m2 (2 of 2): the reboot was aborted");
         assertActive("w1");
         assertActive("m2");
         assertThat(new RebootConditions(swarm.swarm).conditions()).isEmpty();
+    }
+
+    @Test
+    void servicesThatFitNowhereElseAreNamedAndStopWithTheirDependents() throws InterruptedException {
+        swarm.changeNode(
+                "m2", node -> node.getDescriptionBuilder().getResourcesBuilder().setMemoryBytes(100));
+        ServiceSpec.Builder large = ServiceSpec.newBuilder();
+        large.getTaskBuilder().getResourcesBuilder().getReservationsBuilder().setMemoryBytes(100);
+        // The second replica is always pending.
+        swarm.create("large", 2, UpdateOrder.STOP_FIRST, "", large);
+        ServiceSpec.Builder client = ServiceSpec.newBuilder();
+        client.addDependsOnBuilder().setService("large");
+        client.getTaskBuilder().getPlacementBuilder().addConstraints("node.id==m2");
+        swarm.create("client", 1, UpdateOrder.START_FIRST, "", client);
+
+        assertThat(swarm.start("m2", "m3"))
+                .contains("   - service large stops until the node returns, because no other node can run it");
+        swarm.advance(30);
+        assertThat(swarm.orders()).containsExactly("m2");
+
+        swarm.failing.add("m2");
+        boot("m2");
+        swarm.advance(60);
+        assertThat(swarm.reboot().describe()).startsWith("m2 (1 of 2): recovering");
+    }
+
+    @Test
+    void keepsADrainThatAnAdminStartsMeanwhile() throws InterruptedException {
+        swarm.start("m2");
+        swarm.advance(10);
+        swarm.changeNode("m2", node -> node.getSpecBuilder().clearKeepVolumes());
+        boot("m2");
+        swarm.advance(10);
+
+        assertThat(swarm.reboot().phase()).isEqualTo(Reboot.Phase.DONE);
+        assertThat(swarm.node("m2").getSpec().getAvailability()).isEqualTo(NodeSpec.Availability.DRAIN);
     }
 
     @Test

@@ -51,7 +51,9 @@ public final class MembershipCheck implements HostCheck {
         }
         if (!status.warning().isEmpty()) {
             findings.add(Finding.warning(
-                    status.warning(), "Nodes can lose their connections to the managers.", "See \"info\" on the node."));
+                    status.warning(),
+                    "Nodes can lose their connections to the managers.",
+                    "See \"info\" on the node."));
         }
         if (credentials != null) {
             checkCertificate(credentials.chain().get(0), Instant.now()).ifPresent(findings::add);

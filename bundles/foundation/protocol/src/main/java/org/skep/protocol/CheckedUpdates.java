@@ -61,6 +61,10 @@ public final class CheckedUpdates {
         return service.getUpdateStatus().getChecks().getStage() != UpdateChecks.Stage.ROLLING;
     }
 
+    public static boolean isCanary(Task task, Service service) {
+        return isUnpromoted(service) && task.getSpecVersion().equals(service.getSpecVersion());
+    }
+
     /** Whether all canaries are running, and all checks have passed. */
     public static boolean awaitsPromotion(Service service) {
         UpdateChecks checks = service.getUpdateStatus().getChecks();

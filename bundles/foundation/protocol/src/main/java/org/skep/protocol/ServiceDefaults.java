@@ -2,6 +2,7 @@ package org.skep.protocol;
 
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Duration;
+import java.util.Optional;
 
 /** The defaults for the unset parts of a service specification. */
 public final class ServiceDefaults {
@@ -47,6 +48,12 @@ public final class ServiceDefaults {
             container.setInit(BoolValue.of(false));
         }
         return full.build();
+    }
+
+    /** Returns how long a new task may take to run; empty for no limit. */
+    public static Optional<java.time.Duration> maxWait(UpdateConfig config) {
+        return Optional.of(config.hasMaxWait() ? Times.duration(config.getMaxWait()) : java.time.Duration.ofMinutes(10))
+                .filter(limit -> !limit.isZero());
     }
 
     /** Returns whether a new task starts before the old task stops. Only one task at a time can have a static address. */

@@ -64,8 +64,20 @@ public interface Consensus {
             long commitIndex,
             long appliedIndex,
             List<Member> members) {
+        /** Writes continue meanwhile, so a manager is never completely up to date. */
+        private static final long MAX_LOG_LAG = 1_000;
+
         public Status {
             members = List.copyOf(members);
+        }
+
+        /** Returns whether the node is a voter that this leader can count on for its quorum. */
+        public boolean isCaughtUpVoter(String nodeId) {
+            return members.stream()
+                    .anyMatch(member -> member.nodeId().equals(nodeId)
+                            && member.voter()
+                            && (nodeId.equals(self)
+                                    || member.reachable() && commitIndex - member.matchIndex() < MAX_LOG_LAG));
         }
 
         /** Returns whether this manager considers itself the leader. {@link Consensus#barrier} confirms it. */

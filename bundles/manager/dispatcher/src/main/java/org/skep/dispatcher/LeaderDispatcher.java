@@ -98,7 +98,12 @@ public final class LeaderDispatcher implements Dispatcher, LogBroker, NodeReques
         volumes = new VolumeStatusWriter(store);
         RemoteProbes remote = new RemoteProbes(membership.nodeId(), this::managers, () -> connections);
         sessions = new SessionRegistry(
-                store, topology, logs, new HostFailureDetector(hostProbe.orElse(probe), remote), this::managers, this::barrier);
+                store,
+                topology,
+                logs,
+                new HostFailureDetector(hostProbe.orElse(probe), remote),
+                this::managers,
+                this::barrier);
         sessionHandler = new RemoteSessionHandler(loop, store, sessions, logs);
         nodeRequests = new NodeRequests(store, loop, sessions);
     }

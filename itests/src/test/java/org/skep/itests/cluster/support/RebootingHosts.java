@@ -43,7 +43,8 @@ public final class RebootingHosts {
     /** Waits until a daemon runs its reboot command, and returns that host. */
     public VirtualHost awaitRequest() {
         return SwarmFixture.awaitValue("a host is asked to reboot", Duration.ofMinutes(3), () -> hosts.all().stream()
-                        .filter(host -> host.home().resolve(REQUEST_FILE).toFile().delete())
+                        .filter(host ->
+                                host.home().resolve(REQUEST_FILE).toFile().delete())
                         .findFirst())
                 .orElseThrow();
     }
@@ -70,7 +71,16 @@ public final class RebootingHosts {
             SwarmFixture.eventually(
                     host + " serves the site",
                     () -> hosts.runExternally(
-                                            new byte[0], "curl", "-sf", "-m", "3", "--noproxy", "*", "-H", "Host: " + FaultySite.NAME, url)
+                                            new byte[0],
+                                            "curl",
+                                            "-sf",
+                                            "-m",
+                                            "3",
+                                            "--noproxy",
+                                            "*",
+                                            "-H",
+                                            "Host: " + FaultySite.NAME,
+                                            url)
                                     .status()
                             == 0);
             clients.put(host, FaultySite.startLoad(hosts, List.of(host), port, ratePerHost));

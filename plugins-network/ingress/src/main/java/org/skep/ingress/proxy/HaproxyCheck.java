@@ -6,21 +6,25 @@ import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.check.Finding;
 import org.skep.api.check.HostCheck;
 import org.skep.api.check.Program;
-import org.skep.api.swarm.Swarm;
-import org.skep.ingress.route.Route;
+import org.skep.api.network.SwarmNetworks;
 
 /** Checks that this host can serve routes. */
 @Component
 public final class HaproxyCheck implements HostCheck {
 
-    private final Swarm swarm;
+    private final SwarmNetworks networks;
 
+    /** @param networks null outside a swarm */
     @Activate
-    public HaproxyCheck(@Reference Swarm swarm) {
-        this.swarm = swarm;
+    public HaproxyCheck(
+            @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+                    SwarmNetworks networks) {
+        this.networks = networks;
     }
 
     @Override
@@ -28,10 +32,12 @@ public final class HaproxyCheck implements HostCheck {
         return "haproxy";
     }
 
+    /** Workers also know the tasks of routes. */
     @Override
     public boolean isUsed() {
-        return swarm.localView().services().stream()
-                .anyMatch(service -> !service.definition().values(Route.OPTION).isEmpty());
+        return networks != null
+                && networks.now().tasks().values().stream()
+                        .anyMatch(task -> !task.routePorts().isEmpty());
     }
 
     @Override
@@ -45,8 +51,8 @@ public final class HaproxyCheck implements HostCheck {
             Haproxy.requireSupported(program, version.output());
             return List.of();
         } catch (IOException e) {
-            return List.of(Finding.error(
-                    e.getMessage(), "The node cannot serve routes.", "Run \"apt-get install haproxy\"."));
+            return List.of(
+                    Finding.error(e.getMessage(), "The node cannot serve routes.", "Run \"apt-get install haproxy\"."));
         }
     }
 }

@@ -6,9 +6,12 @@ import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.SkepException;
 import org.skep.api.check.Finding;
 import org.skep.api.check.HostCheck;
+import org.skep.api.network.SwarmNetworks;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
@@ -24,17 +27,19 @@ public final class OverlayCheck implements HostCheck {
 
     private final HostSupportCheck support;
     private final Swarm swarm;
-    private final HostSystem host;
+    private final SwarmNetworks networks;
+    private final HostSystem host = new LinuxHostSystem();
 
+    /** @param networks null outside a swarm */
     @Activate
-    public OverlayCheck(@Reference HostSupportCheck support, @Reference Swarm swarm) {
-        this(support, swarm, new LinuxHostSystem());
-    }
-
-    OverlayCheck(HostSupportCheck support, Swarm swarm, HostSystem host) {
+    public OverlayCheck(
+            @Reference HostSupportCheck support,
+            @Reference Swarm swarm,
+            @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+                    SwarmNetworks networks) {
         this.support = support;
         this.swarm = swarm;
-        this.host = host;
+        this.networks = networks;
     }
 
     @Override
@@ -42,9 +47,14 @@ public final class OverlayCheck implements HostCheck {
         return "overlay";
     }
 
-    /** A swarm whose hosts all lack overlay networks publishes its ports without them. */
+    /** A worker knows only the tasks on its own networks. */
     @Override
     public boolean isUsed() {
+        if (networks != null
+                && networks.now().tasks().values().stream()
+                        .anyMatch(task -> task.hostPorts().isEmpty())) {
+            return true;
+        }
         SwarmView view = swarm.localView();
         return view.services().stream()
                 .flatMap(service -> view.tasks(service.id()).stream())

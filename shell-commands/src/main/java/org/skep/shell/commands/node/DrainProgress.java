@@ -17,6 +17,7 @@ import org.skep.control.Control;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
@@ -24,6 +25,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.placement.SlotHealth;
+import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.value.GoDuration;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.shell.commands.listing.NaturalOrder;
@@ -109,17 +111,26 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
 
     private List<SlotHealth> unhealthySlots(List<Task> tasks) {
         Map<String, Set<Long>> slotsByService = tasks.stream()
-                .filter(task -> task.getDesiredStateValue() <= TaskState.RUNNING_VALUE)
+                // An earlier command may have started the drain.
+                .filter(task -> task.getStatus().getState().getNumber() <= TaskState.RUNNING_VALUE
+                        || task.getStatus().getState() == TaskState.SHUTDOWN)
                 .collect(Collectors.groupingBy(
                         Task::getServiceId, Collectors.mapping(Task::getSlot, Collectors.toSet())));
-        return control.services().list().stream()
+        List<Service> services = control.services().list();
+        SlotHealthRules rules = new SlotHealthRules(
+                name -> services.stream()
+                        .filter(service -> Names.of(service).equals(name))
+                        .findFirst(),
+                control.tasks()::ofService,
+                clock.instant());
+        return services.stream()
                 .filter(service -> service.getSpec().hasReplicated() && slotsByService.containsKey(service.getId()))
                 .flatMap(service -> control.tasks().ofService(service.getId()).stream()
                         .filter(task -> slotsByService.get(service.getId()).contains(task.getSlot()))
                         .collect(Collectors.groupingBy(Task::getSlot))
                         .values()
                         .stream()
-                        .map(slot -> SlotHealth.of(service, slot, clock.instant())))
+                        .map(slot -> rules.of(service, slot)))
                 .filter(slot -> slot.state() != SlotHealth.State.HEALTHY)
                 .toList();
     }

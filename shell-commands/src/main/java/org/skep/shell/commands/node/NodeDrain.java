@@ -35,14 +35,18 @@ import picocli.CommandLine.Spec;
 @Needs(Permission.MANAGE_NODES)
 @Command(
         name = "drain",
-        description = {"Drain a node", "The node's tasks move to other nodes in their update order, with their volumes. The node receives no new tasks."
+        description = {
+            "Drain a node",
+            "The node's tasks move to other nodes in their update order, with their volumes. The node receives no new tasks."
         })
 public final class NodeDrain implements ShellCommand {
 
     @Parameters(paramLabel = "NODE", description = "Node host name or ID", completionCandidates = NodeNames.class)
     private String node;
 
-    @Option(names = "--wait", description = "Wait until the tasks and their volumes have moved, and the replacements are healthy")
+    @Option(
+            names = "--wait",
+            description = "Wait until the tasks and their volumes have moved, and the replacements are healthy")
     private boolean wait;
 
     @Option(
@@ -81,9 +85,11 @@ public final class NodeDrain implements ShellCommand {
         if (timeout != null && !wait) {
             throw new ParameterException(command.commandLine(), "--timeout requires --wait");
         }
-        List<Task> tasks = wait ? control.tasks().onNode(control.nodes().get(node).getId()) : List.of();
+        List<Task> tasks =
+                wait ? control.tasks().onNode(control.nodes().get(node).getId()) : List.of();
         Node drained = NodeEdits.update(control, node, spec -> spec.setAvailability(NodeSpec.Availability.DRAIN)
-                .setForceDrain(force || spec.getForceDrain()));
+                .setForceDrain(force || spec.getForceDrain() && !spec.getKeepVolumes())
+                .clearKeepVolumes());
         if (wait) {
             new DrainProgress(control, clock, session).await(drained, node, tasks, Optional.ofNullable(timeout));
         }

@@ -21,6 +21,8 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.NodeTLSInfo;
+import org.skep.protocol.Service;
+import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
@@ -226,7 +228,7 @@ class NodeCommandsTest {
         Instant[] now = {Fakes.NOW};
         NodeDrain command = new NodeDrain(control, () -> {
             // One task ends on each clock read after the first.
-            if (!now[0].equals(Fakes.NOW)) {
+            if (!now[0].equals(Fakes.NOW) && !control.tasks.isEmpty()) {
                 control.tasks.remove(0);
             }
             now[0] = now[0].plusSeconds(1);
@@ -258,6 +260,22 @@ class NodeCommandsTest {
                         CommandRunner.run(new NodeDrain(control), session, "--wait", "--force", "host1")))
                 .isEqualTo("host1");
         assertThat(control.nodes.get(0).getSpec().getForceDrain()).isTrue();
+    }
+
+    @Test
+    void repeatedDrainReportsAFailingReplacement() {
+        Service web = Fakes.service("web", 1);
+        control.services.add(web);
+        control.tasks.add(Fakes.task(web, 1, 1, TaskState.SHUTDOWN).toBuilder()
+                .setDesiredState(TaskState.SHUTDOWN)
+                .build());
+        Task.Builder replacement =
+                Fakes.task(web, 1, 2, TaskState.STARTING).toBuilder().setNodeId("other");
+        replacement.getCrashLoopBuilder().setFailures(2);
+        control.tasks.add(replacement.build());
+
+        assertThatThrownBy(() -> CommandRunner.run(new NodeDrain(control), session, "--wait", "host1"))
+                .hasMessage("node host1 has no tasks, but task web.1 has failed");
     }
 
     @Test

@@ -1,8 +1,6 @@
 package org.skep.volumes.node;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.check.Program;
 

@@ -521,8 +521,9 @@ class VolumeDataTest {
         swarm.store.write(tx -> tx.update(down.build()));
         assertThat(swarm.searched().volume().getLocationsList()).hasSize(1);
 
-        swarm.store.write(tx -> tx.update(
-                tx.nodes().get("b").orElseThrow().toBuilder().setStatus(ready.getStatus()).build()));
+        swarm.store.write(tx -> tx.update(tx.nodes().get("b").orElseThrow().toBuilder()
+                .setStatus(ready.getStatus())
+                .build()));
         new VolumeSearch(swarm.store, swarm.nodes)
                 .changed(swarm.store.view(), List.of(new Change(Kind.NODE, "b", down.build(), ready)));
 
@@ -532,7 +533,8 @@ class VolumeDataTest {
                 .containsExactly("a");
         assertThat(new UnusedDataCheck(swarm.manager.access).run())
                 .extracting(Finding::fix)
-                .containsExactly("To use that data, run \"volume update data --use-node host-b\".");
+                .containsExactly(
+                        "To use that data, run \"volume update data --use-node host-b\". Otherwise delete the data on that host.");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package org.skep.store.volume;
 
+import java.time.Instant;
 import java.util.List;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
@@ -8,9 +9,10 @@ import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
-import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 
@@ -116,6 +118,10 @@ public record DrainRules(View view) {
         return view.volumes().all().stream()
                 .filter(volume -> hasFailed(volume) && isLeaving(volume, nodeId))
                 .toList();
+    }
+
+    public SlotHealthRules slotHealth(Instant now) {
+        return new SlotHealthRules(view.services()::named, view.tasks()::ofService, now);
     }
 
     /** Returns the tasks that stay on the drained node because a replacement has failed. */

@@ -109,7 +109,8 @@ public final class BuildKeys {
                     SchemaKey.unsupported("privileged", USE_DOCKER_BUILD),
                     SchemaKey.unsupported("no_cache_filter", USE_DOCKER_BUILD),
                     SchemaKey.unsupported(
-                            "platforms", "an image is built for the service's \"platform\", or else for the node that builds it"),
+                            "platforms",
+                            "an image is built for the service's \"platform\", or else for the node that builds it"),
                     SchemaKey.unsupported("isolation", "it applies only to Windows"),
                     SchemaKey.unsupported("ulimits", "build steps use the engine's limits"),
                     SchemaKey.ignored("provenance", "Ignored. No provenance attestation is generated."),

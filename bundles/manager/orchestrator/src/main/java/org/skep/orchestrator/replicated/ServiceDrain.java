@@ -14,8 +14,10 @@ import org.skep.orchestrator.restart.RestartSupervisor;
 import org.skep.orchestrator.update.UpdateSettings;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.SlotHealth;
+import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Store;
 import org.skep.store.View;
@@ -27,6 +29,7 @@ final class ServiceDrain {
 
     private final ServicePlan plan;
     private final UpdateSettings settings;
+    private final SlotHealthRules slotHealth;
 
     /** The tasks that are still to be moved, in the order of their slots. */
     private final List<Task> remaining;
@@ -34,6 +37,7 @@ final class ServiceDrain {
     ServiceDrain(ServicePlan plan) {
         this.plan = plan;
         settings = UpdateSettings.configured(plan.service().getSpec());
+        slotHealth = new DrainRules(plan.view()).slotHealth(plan.now());
         remaining = activeTasks()
                 .filter(task -> TaskStates.isNodeDrained(task, plan.view())
                         && TaskMover.isRunningInPlace(task, plan.view())
@@ -65,18 +69,14 @@ final class ServiceDrain {
 
     /** A task of another revision, or with the data of another slot, says nothing about the remaining tasks. */
     private boolean fitsNowhere(Task task) {
-        return SlotHealth.isUnschedulable(task, plan.now())
+        return slotHealth.isUnschedulable(task, plan.service())
                 && !isOnTrial(task)
                 && !new DrainRules(plan.view()).needsData(task);
     }
 
     /** The old task of a canary's slot keeps serving. A task without restarts gets no replacement to wait for. */
     private boolean stopsAtOnce(Task task) {
-        return isCanary(task) || !RestartRules.shouldRestart(task, slotOf(task));
-    }
-
-    private boolean isCanary(Task task) {
-        return CheckedUpdates.isUnpromoted(plan.service()) && isOnTrial(task);
+        return CheckedUpdates.isCanary(task, plan.service()) || !RestartRules.shouldRestart(task, slotOf(task));
     }
 
     /** Returns whether the task belongs to a waiting or paused update, which replaces no old tasks now. */
@@ -110,7 +110,8 @@ final class ServiceDrain {
                 waiting.stream().map(task -> slotOf(task).key()).collect(Collectors.toSet());
         List<SlotHealth> unavailable = plan.slots().values().stream()
                 .filter(slot -> !waitingSlots.contains(slot.key()))
-                .map(slot -> SlotHealth.of(plan.service(), slot.tasks(), plan.now()))
+                .filter(slot -> !slot.activeTasks().isEmpty() || wasOnDrainedNode(slot))
+                .map(slot -> slotHealth.of(plan.service(), slot.tasks()))
                 .filter(health -> health.state() != SlotHealth.State.HEALTHY)
                 .toList();
         List<Task> next = next(waiting, unavailable.size());
@@ -134,6 +135,13 @@ final class ServiceDrain {
                 tx.update(changed.build());
             }
         });
+    }
+
+    /** A slot that has used up its restarts blocks only the drain that has moved the slot. */
+    private boolean wasOnDrainedNode(Slot slot) {
+        return slot.tasks().stream()
+                .anyMatch(task -> task.getStatus().getState() == TaskState.SHUTDOWN
+                        && TaskStates.isNodeDrained(task, plan.view()));
     }
 
     private List<Task> next(List<Task> tasks, long unfinished) {

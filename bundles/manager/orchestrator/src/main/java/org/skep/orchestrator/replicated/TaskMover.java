@@ -16,21 +16,16 @@ import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskFactory;
 import org.skep.orchestrator.plan.TaskStates;
-import org.skep.orchestrator.update.UpdateSettings;
 import org.skep.orchestrator.update.UpdateStates;
 import org.skep.protocol.DrainFailure;
-import org.skep.protocol.Node;
-import org.skep.protocol.NodeSpec.Availability;
-import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Relocation;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.Outdated;
-import org.skep.protocol.placement.SlotHealth;
+import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Store;
@@ -86,14 +81,11 @@ public final class TaskMover implements Reconciler {
         Instant deadline() {
             Task task = replacement.orElseThrow();
             if (TaskStates.isRunning(task)) {
-                return SlotHealth.stableAt(task, service);
+                return SlotHealthRules.stableAt(task, service);
             }
             Instant created = TaskStates.createdAt(task);
             return isDrain()
-                    ? UpdateSettings.configured(service.getSpec())
-                            .maxWait()
-                            .map(created::plus)
-                            .orElse(Instant.MAX)
+                    ? SlotHealthRules.startDeadline(task, service)
                     : created.plus(TaskStates.isUnassigned(task) ? SCHEDULING_TIMEOUT : MOVE_TIMEOUT);
         }
     }
@@ -296,8 +288,7 @@ public final class TaskMover implements Reconciler {
     /** Returns empty if the replacement has only lost its node, so that another node can be tried at once. */
     private static Optional<String> findError(Move move, Instant now) {
         Task task = move.replacement().orElseThrow();
-        TaskStatus status = task.getStatus();
-        String reason = status.getErr().isEmpty() ? status.getMessage() : status.getErr();
+        String reason = SlotHealthRules.reason(task);
         if (TaskStates.exitedOnItsOwn(task)) {
             return Optional.of("the replacement failed: " + reason);
         }

@@ -45,7 +45,8 @@ record SlotUpdate(
         boolean started = !newTasks.isEmpty()
                 && (service.getUpdateStatus().getRetried()
                         || slot.tasks().stream().anyMatch(task -> !hasCurrentSpec(task, service)))
-                && slot.tasks().stream().allMatch(task -> task.getRelocation().getNodeId().isEmpty());
+                && slot.tasks().stream()
+                        .allMatch(task -> task.getRelocation().getNodeId().isEmpty());
         return new SlotUpdate(
                 slot,
                 dirty && newTasks.isEmpty(),

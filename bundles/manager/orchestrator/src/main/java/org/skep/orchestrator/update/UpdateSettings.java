@@ -29,7 +29,6 @@ public record UpdateSettings(
         Optional<Duration> maxWait) {
 
     private static final Duration DEFAULT_MONITOR = Duration.ofSeconds(5);
-    private static final Duration DEFAULT_MAX_WAIT = Duration.ofMinutes(10);
     private static final UpdateConfig DEFAULT_CONFIG =
             UpdateConfig.newBuilder().setParallelism(1).build();
 
@@ -61,7 +60,6 @@ public record UpdateSettings(
     }
 
     private static UpdateSettings of(UpdateConfig config, ServiceSpec spec) {
-        Duration maxWait = config.hasMaxWait() ? Times.duration(config.getMaxWait()) : DEFAULT_MAX_WAIT;
         return new UpdateSettings(
                 config.getParallelism(),
                 Times.duration(config.getDelay()),
@@ -69,7 +67,7 @@ public record UpdateSettings(
                 config.hasMonitor() ? Times.duration(config.getMonitor()) : DEFAULT_MONITOR,
                 config.getMaxFailureRatio(),
                 ServiceDefaults.startsFirst(config, spec) ? UpdateOrder.START_FIRST : UpdateOrder.STOP_FIRST,
-                maxWait.isZero() ? Optional.empty() : Optional.of(maxWait));
+                ServiceDefaults.maxWait(config));
     }
 
     public boolean startFirst() {

@@ -21,11 +21,6 @@ import org.skep.store.View;
 /** Finds the conditions that block the next step of an upgrade. */
 record UpgradeHealth(View view, Upgrade upgrade, Consensus.Status raftStatus) {
 
-    /**
-     * A manager that is fewer than this many log entries behind counts as caught up, because writes continue meanwhile.
-     */
-    private static final long MAX_LOG_LAG = 1_000;
-
     /** Returns the first reason why the given nodes must not restart yet, or an empty string. */
     String findBlocker(List<Node> nodesToRestart) {
         return Stream.<Stream<String>>of(
@@ -88,12 +83,7 @@ record UpgradeHealth(View view, Upgrade upgrade, Consensus.Status raftStatus) {
     }
 
     private boolean isActiveManager(String nodeId) {
-        return nodeId.equals(raftStatus.self())
-                || raftStatus.members().stream()
-                        .anyMatch(member -> member.nodeId().equals(nodeId)
-                                && member.voter()
-                                && member.reachable()
-                                && raftStatus.commitIndex() - member.matchIndex() < MAX_LOG_LAG);
+        return nodeId.equals(raftStatus.self()) || raftStatus.isCaughtUpVoter(nodeId);
     }
 
     /**

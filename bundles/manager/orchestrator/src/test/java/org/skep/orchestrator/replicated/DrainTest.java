@@ -9,10 +9,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.orchestrator.OrchestratorFixture;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.protocol.UpdateStatus;
@@ -119,13 +122,7 @@ class DrainTest {
         create(3, order, 1);
         setState("n2", NodeStatus.State.UNKNOWN);
         swarm.drain("n1");
-        Task.Builder pending = swarm.active("web").stream()
-                .filter(task -> task.getNodeId().isEmpty())
-                .findFirst()
-                .orElseThrow()
-                .toBuilder();
-        pending.getStatusBuilder().setState(TaskState.PENDING).setErr("no suitable node");
-        swarm.store.write(tx -> tx.update(pending.build()));
+        holdPendingTask(false);
         swarm.advance(Duration.ofSeconds(10));
         assertThat(runningOn()).hasSizeGreaterThanOrEqualTo(2);
 
@@ -137,6 +134,69 @@ class DrainTest {
 
     private void setState(String id, NodeStatus.State state) {
         swarm.changeNode(id, node -> node.setStatus(NodeStatus.newBuilder().setState(state)));
+    }
+
+    @Test
+    void replacementThatWaitsForADependencyStopsNothing() {
+        create(3, UpdateOrder.START_FIRST, 1);
+        swarm.limitSchedulableSlots(0);
+        swarm.drain("n1");
+        holdPendingTask(true);
+        swarm.advance(Duration.ofMinutes(2));
+        assertThat(runningOn()).containsExactly("n1", "n1", "n1");
+    }
+
+    @Test
+    void replacementThatNeverStartsBlocksTheDrain() {
+        swarm.node("n1");
+        swarm.create(OrchestratorFixture.replicated("web", 2)
+                .setUpdate(UpdateConfig.newBuilder().setParallelism(1).setMaxWait(OrchestratorFixture.seconds(20))));
+        swarm.node("n2");
+        swarm.setOutcome("v1", TaskState.PREPARING);
+        swarm.drain("n1");
+        swarm.advance(Duration.ofSeconds(22));
+
+        assertThat(errors()).singleElement().asString().startsWith("task web.1 did not start in time");
+    }
+
+    @Test
+    void canaryDoesNotStandInForTheOldTaskOfItsSlot() {
+        create(3, UpdateOrder.STOP_FIRST, 1);
+        swarm.changeNode(
+                "n1", node -> node.setSpec(node.getSpec().toBuilder().setAvailability(NodeSpec.Availability.PAUSE)));
+        swarm.store.write(tx -> {
+            Service before = swarm.service("web");
+            Service.Builder next = before.toBuilder()
+                    .setPreviousSpec(before.getSpec())
+                    .setPreviousSpecVersion(before.getSpecVersion());
+            next.getSpecVersionBuilder().setIndex(1000);
+            next.getSpecBuilder().getAnnotationsBuilder().putLabels(CheckedUpdates.CANARY_LABEL, "3");
+            next.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("v2");
+            next.getUpdateStatusBuilder()
+                    .setState(UpdateStatus.UpdateState.UPDATING)
+                    .getChecksBuilder()
+                    .setStage(UpdateChecks.Stage.CANARIES_STARTING);
+            tx.update(next.build());
+        });
+        swarm.advance(Duration.ofSeconds(10));
+        swarm.setOutcome("v1", TaskState.STARTING);
+        swarm.drain("n1");
+        swarm.advance(Duration.ofSeconds(30));
+        assertThat(swarm.images("web")).containsExactlyInAnyOrder("v1", "v1", "v2", "v2", "v2");
+
+        letTasksRun();
+        assertThat(swarm.images("web")).containsExactlyInAnyOrder("v1", "v1", "v1", "v2", "v2", "v2");
+        assertThat(runningOn()).containsOnly("n2");
+    }
+
+    private void holdPendingTask(boolean forDependency) {
+        Task.Builder pending = swarm.active("web").stream()
+                .filter(task -> task.getNodeId().isEmpty())
+                .findFirst()
+                .orElseThrow()
+                .toBuilder();
+        pending.getStatusBuilder().setState(TaskState.PENDING).setErr("pending").setHeldBack(forDependency);
+        swarm.store.write(tx -> tx.update(pending.build()));
     }
 
     @Test

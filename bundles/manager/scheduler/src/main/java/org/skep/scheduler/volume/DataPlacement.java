@@ -101,8 +101,7 @@ public final class DataPlacement {
                 .filter(id -> affinity.hasLocalData(task)
                         && own.stream().allMatch(volume -> VolumeLocations.isCurrentOn(volume, id)))
                 .flatMap(view.nodes()::get)
-                .filter(node -> NodeInfo.isAvailable(node)
-                        && !NodeRules.isHealthy(node));
+                .filter(node -> NodeInfo.isAvailable(node) && !NodeRules.isHealthy(node));
         if (unhealthy.isPresent()) {
             return new Blocked(
                     "the task's data is on node " + Names.of(unhealthy.get()) + ", which cannot start tasks: "

@@ -45,7 +45,8 @@ public final class RuntimeCheck implements HostCheck {
         List<Finding> findings = new ArrayList<>();
         List<Path> directories = new ArrayList<>(List.of(stateDir));
         if (runtime == null) {
-            findings.add(Finding.error("the runtime's bundle is not active", effect, "See \"bundle diag\" on the node."));
+            findings.add(
+                    Finding.error("the runtime's bundle is not active", effect, "See \"bundle diag\" on the node."));
         } else {
             try {
                 runtime.driver().info();
@@ -57,7 +58,8 @@ public final class RuntimeCheck implements HostCheck {
             }
             directories.addAll(runtime.driver().dataDirectories());
         }
-        directories.stream().distinct().forEach(directory -> checkDisk(directory).ifPresent(findings::add));
+        directories.stream().distinct().forEach(directory -> checkDisk(directory)
+                .ifPresent(findings::add));
         return findings;
     }
 

@@ -22,8 +22,8 @@ import org.skep.control.server.ManagerStore;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NodeStatus;
-import org.skep.protocol.reach.NetworkPath;
 import org.skep.protocol.control.NetworkPathList;
+import org.skep.protocol.reach.NetworkPath;
 import org.skep.store.Quorum;
 import org.skep.store.View;
 
@@ -92,11 +92,10 @@ public final class PathCheck implements SwarmCheck {
         List<Finding> findings = new ArrayList<>();
         while (!failed.isEmpty()) {
             Map<String, List<NetworkPath>> byNode = new TreeMap<>();
-            failed.forEach(path -> ends(path)
-                    .forEach(id ->
-                            byNode.computeIfAbsent(id, key -> new ArrayList<>()).add(path)));
-            String suspect = Collections.max(
-                    byNode.keySet(), Comparator.comparingInt(id -> byNode.get(id).size()));
+            failed.forEach(path -> ends(path).forEach(id -> byNode.computeIfAbsent(id, key -> new ArrayList<>())
+                    .add(path)));
+            String suspect = Collections.max(byNode.keySet(), Comparator.comparingInt(id -> byNode.get(id)
+                    .size()));
             List<String> peers = byNode.get(suspect).stream()
                     .flatMap(PathCheck::ends)
                     .filter(id -> !id.equals(suspect))
@@ -105,7 +104,8 @@ public final class PathCheck implements SwarmCheck {
                     .sorted()
                     .toList();
             findings.add(Finding.error(
-                            "network " + Names.of(network) + ": " + byNode.get(suspect).get(0).getTrouble(),
+                            "network " + Names.of(network) + ": "
+                                    + byNode.get(suspect).get(0).getTrouble(),
                             "Traffic of tasks is lost between this node and "
                                     + (peers.size() > MAX_LISTED_PEERS
                                             ? peers.size() + " other nodes"

@@ -167,7 +167,8 @@ public final class ServiceOperations implements ControlMethods {
             }
             ServiceSpec resolved = ServiceResolver.resolve(spec, service.getSpec(), tx);
             serviceWriter.check(id, service.getSpec(), resolved, tx);
-            return serviceWriter.update(tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), resolved), by);
+            return serviceWriter.update(
+                    tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), resolved), by);
         }));
     }
 
@@ -186,7 +187,8 @@ public final class ServiceOperations implements ControlMethods {
             Revision target = target(tx, service, revision);
             ServiceSpec spec = ServiceResolver.resolve(target.getSpec(), target.getSpec(), tx);
             serviceWriter.check(id, service.getSpec(), spec, tx);
-            return serviceWriter.rollback(tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), spec), target, by);
+            return serviceWriter.rollback(
+                    tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), spec), target, by);
         }));
     }
 

@@ -244,20 +244,22 @@ public final class StackDeployment {
 
     /** A file that still has the old content undoes {@code secret update}, for example the replacement of a leaked key. */
     private StackChange withRevertWarning(StackChange change) {
-        if (change.getAction() != Action.UPDATE || !change.getNoun().equals("secret")) {
+        String noun = change.getNoun();
+        if (change.getAction() != Action.UPDATE || !new StackObjects.Key(noun, change.getName()).isContent()) {
             return change;
         }
-        ContentReader<?> secrets = new ContentReader<>(ContentKind.SECRET, tx);
-        StoredContent first = secrets.firstVersions().named(change.getName()).orElseThrow();
-        List<StoredContent> newestFirst = secrets.versions(first);
+        ContentKind<?> kind = noun.equals("secret") ? ContentKind.SECRET : ContentKind.CONFIG;
+        ContentReader<?> contents = new ContentReader<>(kind, tx);
+        StoredContent first = contents.firstVersions().named(change.getName()).orElseThrow();
+        List<StoredContent> newestFirst = contents.versions(first);
         return newestFirst.stream()
                 .skip(2)
                 .filter(old -> contentUpdates.containsKey(first.id()) && old.hasContentOf(newestFirst.get(0)))
                 .findFirst()
                 .map(old -> change.toBuilder()
-                        .setWarning("secret " + change.getName() + " returns to the content of version " + old.number()
+                        .setWarning(noun + " " + change.getName() + " returns to the content of version " + old.number()
                                 + ", which undoes version " + newestFirst.get(1).number()
-                                + "; to keep a change of \"secret update\", also change the secret's source")
+                                + "; to keep a change of \"" + noun + " update\", also change the source")
                         .build())
                 .orElse(change);
     }

@@ -33,8 +33,7 @@ public final class UnusedDataCheck implements SwarmCheck {
         View view = store.localView();
         return view.volumes().all().stream()
                 .flatMap(volume -> VolumeLocations.inState(volume, VolumeLocation.State.OUTDATED).stream()
-                        .filter(copy -> view.nodes().get(copy.getNodeId()).isPresent()
-                                && !copy.getData().getMarker().hasOutdatedAt())
+                        .filter(copy -> view.nodes().get(copy.getNodeId()).isPresent())
                         .map(copy -> finding(Names.of(volume), VolumeLocations.nodeName(copy))))
                 .toList();
     }
@@ -43,7 +42,8 @@ public final class UnusedDataCheck implements SwarmCheck {
         return Finding.warning(
                         "the node has other data of volume " + volume,
                         "The volume's tasks do not see that data.",
-                        "To use that data, run \"volume update " + volume + " --use-node " + node + "\".")
+                        "To use that data, run \"volume update " + volume + " --use-node " + node
+                                + "\". Otherwise delete the data on that host.")
                 .on(node);
     }
 }

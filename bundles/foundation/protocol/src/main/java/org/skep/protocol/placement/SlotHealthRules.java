@@ -1,0 +1,125 @@
+package org.skep.protocol.placement;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.skep.protocol.CheckedUpdates;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskNames;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus;
+import org.skep.protocol.Times;
+import org.skep.protocol.UpdateConfig;
+import org.skep.protocol.placement.SlotHealth.State;
+
+/**
+ * Determines the {@link SlotHealth} for drains, for {@code node drain --wait} and for reboots.
+ *
+ * @param services finds a service by its name
+ * @param tasks returns the tasks of a service's replicas, by the service's ID
+ */
+public record SlotHealthRules(
+        Function<String, Optional<Service>> services, Function<String, Collection<Task>> tasks, Instant now) {
+
+    /** A program without a health check counts as running as soon as it has started, even if it is about to fail. */
+    private static final Duration MAX_MONITOR = Duration.ofSeconds(5);
+
+    private static final int CRASH_LOOP_FAILURES = 2;
+
+    /** @param slotTasks the tasks of one slot, including ended tasks */
+    public SlotHealth of(Service service, Collection<Task> slotTasks) {
+        // A canary may get no requests, so only the old task beside it counts.
+        List<Task> newestFirst = slotTasks.stream()
+                .filter(task -> task.getDesiredState() != TaskState.REMOVE && !CheckedUpdates.isCanary(task, service))
+                .sorted(Comparator.comparing(SlotHealthRules::isActive)
+                        .thenComparing(SlotHealthRules::createdAt)
+                        .reversed())
+                .toList();
+        boolean available = newestFirst.stream()
+                .filter(task -> isActive(task) && task.getStatus().getState() == TaskState.RUNNING)
+                .anyMatch(task ->
+                        newestFirst.size() == 1 && !task.hasCrashLoop() || !now.isBefore(stableAt(task, service)));
+        if (available || newestFirst.isEmpty() || !isActive(newestFirst.get(0)) && !hasFailed(newestFirst.get(0))) {
+            return new SlotHealth(State.HEALTHY, "");
+        }
+        Task newest = newestFirst.get(0);
+        String name = "task " + TaskNames.of(newest);
+        if (isUnschedulable(newest, service)) {
+            return new SlotHealth(State.UNSCHEDULABLE, name + " is pending: " + reason(newest));
+        }
+        if (!isActive(newest) || newest.getCrashLoop().getFailures() >= CRASH_LOOP_FAILURES) {
+            Optional<Task> failed =
+                    newestFirst.stream().filter(SlotHealthRules::hasFailed).findFirst();
+            return new SlotHealth(
+                    State.FAILED,
+                    name + " has failed"
+                            + failed.map(task -> ": " + reason(task)).orElse(""));
+        }
+        return newest.getStatus().getState() == TaskState.RUNNING || now.isBefore(startDeadline(newest, service))
+                ? new SlotHealth(State.STARTING, name + " is starting")
+                : new SlotHealth(State.FAILED, name + " did not start in time: " + reason(newest));
+    }
+
+    /** Returns when a running replacement counts as healthy. */
+    public static Instant stableAt(Task task, Service service) {
+        UpdateConfig config = service.getSpec().getUpdate();
+        Duration monitor = config.hasMonitor() ? Times.duration(config.getMonitor()) : MAX_MONITOR;
+        return Times.instant(task.getStatus().getRunningSince()).plus(Collections.min(List.of(monitor, MAX_MONITOR)));
+    }
+
+    /** Returns when a replacement that is not running counts as failed; {@link Instant#MAX} for no limit. */
+    public static Instant startDeadline(Task task, Service service) {
+        return ServiceDefaults.maxWait(service.getSpec().getUpdate())
+                .map(createdAt(task)::plus)
+                .orElse(Instant.MAX);
+    }
+
+    /**
+     * Returns whether the scheduler has found no node for the task. A task that waits for another service counts only if
+     * that service has no node either.
+     */
+    public boolean isUnschedulable(Task task, Service service) {
+        TaskStatus status = task.getStatus();
+        return isActive(task)
+                && status.getState() == TaskState.PENDING
+                && !status.getErr().isEmpty()
+                && status.getWaitsFor().isEmpty()
+                && (!status.getHeldBack()
+                        || service.getSpec().getDependsOnList().stream()
+                                .flatMap(dependency -> services.apply(dependency.getService()).stream())
+                                .anyMatch(this::runsNowhere));
+    }
+
+    private boolean runsNowhere(Service service) {
+        List<Task> active = tasks.apply(service.getId()).stream()
+                .filter(SlotHealthRules::isActive)
+                .toList();
+        return !active.isEmpty() && active.stream().allMatch(task -> isUnschedulable(task, service));
+    }
+
+    public static String reason(Task task) {
+        TaskStatus status = task.getStatus();
+        return status.getErr().isEmpty() ? status.getMessage() : status.getErr();
+    }
+
+    private static Instant createdAt(Task task) {
+        return Times.instant(task.getMeta().getCreatedAt());
+    }
+
+    private static boolean isActive(Task task) {
+        return task.getDesiredStateValue() <= TaskState.RUNNING_VALUE;
+    }
+
+    private static boolean hasFailed(Task task) {
+        TaskState state = task.getStatus().getState();
+        return (state == TaskState.FAILED || state == TaskState.REJECTED)
+                && !task.getStatus().getDisrupted();
+    }
+}
