@@ -102,7 +102,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
                     .contains("warning restic " + host, "error haproxy " + host, "error overlay " + host)
                     .contains("rsync " + host + ": ", "error runtime " + host)
                     .contains("warning bundles " + host + ": org.skep.metrics is stopped")
-                    .doesNotContain(" " + via + ":");
+                    .doesNotContainPattern("error \\S+ " + via + ":");
         } finally {
             host.engine().thaw();
             programs.forEach(program -> host.run("sh", "-c", "umount $(readlink -f $(command -v $0))", program));
@@ -151,7 +151,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
             assertThat(via.skep("node logs " + host).expectSuccess()).startsWith(firstLine);
         }
         String content = via.run("tar", "xzOf", archive.toString()).expectSuccess();
-        assertThat(content).contains("table ip skep", "skep-agent").doesNotContain("PRIVATE KEY");
+        assertThat(content).contains("-P FORWARD", "at org.skep.").doesNotContain("PRIVATE KEY");
         assertThat(secrets).noneMatch(content::contains);
         swarm.removeAllServices();
         swarm.skep("secret rm planted; config rm planted");

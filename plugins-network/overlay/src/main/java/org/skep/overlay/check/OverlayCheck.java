@@ -76,7 +76,7 @@ public final class OverlayCheck implements HostCheck {
             support.warnings()
                     .forEach(warning -> findings.add(Finding.warning(
                             warning,
-                            "Some connections of tasks can fail.",
+                            "Overlay networks work only with this limitation.",
                             "Remove that cause, and confirm with \"node inspect --pretty NODE\".")));
             if (hasIpv6Networks() && firewalldRules().contains(STRICT_IPV6_FILTER)) {
                 findings.add(

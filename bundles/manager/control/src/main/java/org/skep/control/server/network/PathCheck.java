@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,6 +23,7 @@ import org.skep.control.server.ManagerStore;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.control.NetworkPathList;
 import org.skep.protocol.reach.NetworkPath;
 import org.skep.store.Quorum;
@@ -60,20 +62,25 @@ public final class PathCheck implements SwarmCheck {
                 .flatMap(node -> node.getAttachmentsList().stream())
                 .collect(Collectors.groupingBy(
                         attachment -> attachment.getNetwork().getId(), Collectors.counting()));
+        // The hosts set up a network only while a service uses it.
+        Set<String> used = view.services().all().stream()
+                .flatMap(service -> Stream.concat(
+                        service.getEndpoint().getVirtualIpsList().stream()
+                                .filter(address -> service.getEndpoint().getPortsCount() > 0)
+                                .map(address -> address.getNetworkId()),
+                        view.tasks().ofService(service.getId()).stream()
+                                .filter(task -> task.getStatus().getState() == TaskState.RUNNING)
+                                .flatMap(task -> task.getNetworksList().stream())
+                                .map(attachment -> attachment.getNetwork().getId())))
+                .collect(Collectors.toSet());
         Map<Boolean, Optional<Network>> largestByEncryption = view.networks().all().stream()
-                .filter(network -> network.getSpansSwarm() && hostCounts.getOrDefault(network.getId(), 0L) > 1)
+                .filter(network -> used.contains(network.getId()) && hostCounts.getOrDefault(network.getId(), 0L) > 1)
                 .collect(Collectors.groupingBy(
                         network -> network.getSpec().getDriverConfig().containsOptions(NetworkOptions.ENCRYPTED),
                         Collectors.maxBy(Comparator.comparing(network -> hostCounts.get(network.getId())))));
-        boolean used = view.services().all().stream()
-                .anyMatch(service -> service.getEndpoint().getVirtualIpsCount() > 0
-                        || view.tasks().ofService(service.getId()).stream()
-                                .flatMap(task -> task.getNetworksList().stream())
-                                .anyMatch(attachment -> attachment.getNetwork().getSpansSwarm()));
         return largestByEncryption.values().stream()
                 .flatMap(Optional::stream)
                 .flatMap(network -> findings(network, paths(network), view).stream())
-                .map(finding -> finding.errorOnlyIf(used))
                 .toList();
     }
 
