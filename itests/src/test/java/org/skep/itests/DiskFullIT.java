@@ -41,6 +41,9 @@ class DiskFullIT {
     @Test
     void rejectsWritesAndLosesNothing() throws IOException {
         node.start();
+        assertThat(node.skep("doctor").expectSuccess())
+                .contains("checked 1 node")
+                .doesNotContain("is full");
         node.init();
         node.skep("volume", "create", "before").expectSuccess();
         Path filler = fillDisk();
@@ -52,6 +55,7 @@ class DiskFullIT {
         assertThat(refused.status()).isEqualTo(1);
         assertThat(refused.err().lines()).hasSize(1).first().asString().containsIgnoringCase("disk");
         assertThat(node.skep("volume", "ls", "-q").expectSuccess()).contains("before");
+        assertThat(node.skep("doctor").expect(1).out()).contains("the disk of " + disk.resolve("state") + " is full");
 
         Files.delete(filler);
         await("writes succeed after disk space is freed")

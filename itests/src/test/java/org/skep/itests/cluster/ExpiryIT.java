@@ -42,6 +42,8 @@ class ExpiryIT {
                 "the worker reports the expired certificate",
                 () -> worker.skep("info").out().contains("Error: the certificate of this node expired at"));
         assertThat(worker.skepd().log()).contains("the certificate of this node expired at");
+        assertThat(worker.skep("doctor").expect(1).out())
+                .contains("ERROR [membership] host2: the certificate of this node expired at");
         assertThat(SwarmFixture.status(manager, worker)).isNotEqualTo("Ready");
         assertThat(isCertificateValidIn(worker, 100))
                 .as("the worker's certificate")

@@ -92,6 +92,9 @@ abstract class MaintenanceCases extends SharedSwarmCases {
                 .expectSuccess();
         try {
             assertThat(findings(via, 1)).containsPattern("error network-paths " + host + ": .* not over UDP port 4789");
+            host.run("nft", "flush chain inet test in; add rule inet test in udp dport 4789 meta length gt 1400 drop")
+                    .expectSuccess();
+            assertThat(findings(via, 1)).containsPattern("error network-paths " + host + ": .* bytes are lost");
             host.run("nft", "delete table inet test").expectSuccess();
 
             programs.forEach(program -> host.run("sh", "-c", "mount --bind /bin/false $(command -v $0)", program)

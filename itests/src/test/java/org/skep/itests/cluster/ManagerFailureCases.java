@@ -230,6 +230,9 @@ abstract class ManagerFailureCases extends SharedSwarmCases {
         behind.skepd().setClockOffset(Duration.ofHours(-1)).start();
         swarm.awaitHealthy();
 
+        assertThat(ahead.skep("doctor").out())
+                .containsPattern("\\[clock] .*" + behind + ": the clock is 7\\d{3} s behind");
+
         swarm.leader().skepd().kill();
         swarm.leader().skep("service update -d --label-add seen=yes timely").expectSuccess();
         assertThat(swarm.awaitRunning("timely", 3)).isEqualTo(before);
