@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -111,6 +112,26 @@ abstract class MaintenanceCases extends SharedSwarmCases {
             programs.forEach(program -> host.run("sh", "-c", "umount $(readlink -f $(command -v $0))", program));
             host.run("nft", "delete table inet test");
             host.skep("bundle start org.skep.metrics");
+        }
+    }
+
+    @Test
+    void failingReplacementBlocksTheDrain() {
+        VirtualHost host = swarm.leader();
+        swarm.followers().forEach(other -> swarm.skep("node update --availability pause " + other));
+        swarm.skep(
+                "service create -d --name picky --update-order start-first --stop-signal KILL --env NODE={{.Node.Hostname}}"
+                        + " busybox sh -c '[ $NODE = " + host + " ] && sleep 9999'");
+        Set<String> tasks = swarm.awaitRunning("picky", 1);
+        swarm.followers().forEach(other -> swarm.skep("node update --availability active " + other));
+        try {
+            assertThat(host.skep("node drain --wait " + host).expect(1).err())
+                    .contains("task picky.1 cannot move: the replacement failed");
+            assertThat(host.skep("doctor").out()).contains("The drain of node " + host + " cannot move task picky.1");
+            assertThat(swarm.skep("service explain picky")).contains("the drain cannot move the task");
+            assertThat(swarm.runningTasks("picky")).isEqualTo(tasks);
+        } finally {
+            swarm.skep("node update --availability active " + host);
         }
     }
 

@@ -123,7 +123,7 @@ public final class Examination {
         return Finding.error(
                         error,
                         "The node was not checked, and may not run its tasks.",
-                        "Run \"systemctl status skepd\" and \"skep doctor\" on the host.")
+                        "On the host, run \"systemctl status skepd\", and read log/skepd.log in the state directory.")
                 .on(host.name())
                 .errorOnlyIf(node.filter(NodeInfo::drained).isEmpty());
     }

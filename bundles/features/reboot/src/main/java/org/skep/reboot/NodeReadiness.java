@@ -1,5 +1,6 @@
 package org.skep.reboot;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -14,7 +15,9 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
+import org.skep.protocol.Times;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.SlotHealth;
 import org.skep.protocol.placement.SlotHealth.State;
 import org.skep.protocol.upgrade.UpgradeOrder;
@@ -77,9 +80,17 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
                         .findFirst()
                         .filter(failure -> !node.getSpec().getForceDrain()))
                 .or(() -> liveTasks()
-                        .filter(task -> withData || !rules.waitsForNode(task))
+                        .filter(task -> (withData || !rules.waitsForNode(task)) && !cannotConfirmStop(task))
                         .map(task -> "task " + TaskNames.of(task) + " is still on the node")
                         .min(Comparator.naturalOrder()));
+    }
+
+    /** A broken runtime never reports that a task has stopped. The reboot stops the task, and may repair the runtime. */
+    private boolean cannotConfirmStop(Task task) {
+        Duration gracePeriod = Times.duration(task.getSpec().getContainer().getStopGracePeriod());
+        return !NodeRules.isHealthy(node)
+                && !VolumeUse.isActive(task)
+                && now.isAfter(Times.instant(task.getMeta().getUpdatedAt()).plus(gracePeriod));
     }
 
     private Stream<Task> liveTasks() {

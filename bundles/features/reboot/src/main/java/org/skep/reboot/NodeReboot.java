@@ -188,12 +188,11 @@ public final class NodeReboot implements ShellCommand {
             throw SkepException.state(
                     "REBOOT_STOPPED",
                     last.describe(),
-                    "remove the cause, and run \"node reboot "
+                    "see \"doctor\"; these nodes have not finished: "
                             + last.plan().steps().stream()
                                     .skip(last.finished())
                                     .map(Reboot.Step::hostname)
-                                    .collect(Collectors.joining(" "))
-                            + "\"");
+                                    .collect(Collectors.joining(", ")));
         }
         return Outcome.text(last.describe());
     }

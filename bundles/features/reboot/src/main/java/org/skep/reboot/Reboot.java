@@ -94,6 +94,7 @@ public record Reboot(
         String node = step().hostname() + " (" + (finished + 1) + " of " + total + ")";
         return phase == Phase.STOPPED
                 ? "the reboot stopped at node " + node + ": " + message
-                : node + ": " + phase.name().toLowerCase(Locale.ROOT) + (message.isEmpty() ? "" : "; " + message);
+                : node + ": " + phase.name().toLowerCase(Locale.ROOT) + (message.isEmpty() ? "" : "; " + message)
+                        + (aborted ? "; no further node is rebooted" : "");
     }
 }

@@ -18,6 +18,7 @@ import org.skep.protocol.NodeStatus;
 import org.skep.reboot.RebootAgent.Question;
 import org.skep.shell.commands.listing.NaturalOrder;
 import org.skep.store.Consensus;
+import org.skep.store.Quorum;
 import org.skep.store.View;
 
 /** Selects and orders the nodes of a reboot, and describes the plan. */
@@ -78,6 +79,10 @@ record RebootPlanner(View view, Consensus.Status raft, NodeQueries queries) {
             List<String> notes = new ArrayList<>(new Interruptions(view, plan.moveVolumes()).of(node));
             if (step.losesQuorum()) {
                 notes.add("the swarm has no quorum until the node returns");
+            }
+            Quorum others = Quorum.of(raft, member -> !member.nodeId().equals(step.nodeId()));
+            if (!step.losesQuorum() && others.reachable() < Quorum.of(raft).needed()) {
+                notes.add("the reboot waits until more of the other managers can be reached");
             }
             if (locks && isManager(node)) {
                 notes.add("the manager returns only after you run \"swarm unlock\" on it");

@@ -45,6 +45,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.protocol.Volume;
+import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.scheduler.Scheduler;
@@ -205,8 +206,10 @@ final class RebootFixture implements AutoCloseable {
     void advance(int seconds) throws InterruptedException {
         for (int i = 0; i < seconds; i++) {
             loops.advance(Duration.ofSeconds(1));
-            store.write(tx ->
-                    tx.tasks().all().stream().filter(VolumeUse::isLive).toList().forEach(task -> tx.update(run(task))));
+            store.write(tx -> tx.tasks().all().stream()
+                    .filter(task -> VolumeUse.isLive(task) && NodeRules.isHealthy(node(task.getNodeId())))
+                    .toList()
+                    .forEach(task -> tx.update(run(task))));
             new RebootController(control.store(), queries).reconcile(swarm);
         }
     }

@@ -240,6 +240,15 @@ class RebootTest {
     }
 
     @Test
+    void rebootsANodeWhoseRuntimeIsDead() throws InterruptedException {
+        swarm.changeNode("w1", node -> node.getDescriptionBuilder().setProblem("the runtime does not respond"));
+        swarm.start("w1");
+        swarm.advance(40);
+
+        assertThat(swarm.orders()).containsExactly("w1");
+    }
+
+    @Test
     void restoresAPausedNode() throws InterruptedException {
         swarm.changeNode("w1", node -> node.getSpecBuilder().setAvailability(NodeSpec.Availability.PAUSE));
         swarm.start("w1");

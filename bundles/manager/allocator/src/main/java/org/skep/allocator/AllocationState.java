@@ -27,6 +27,7 @@ final class AllocationState {
     private final Map<String, NetworkAddresses> networks = new HashMap<>();
     private final Map<String, Map<String, Set<String>>> tasksByNodeAndNetwork = new HashMap<>();
     private final Map<String, Map<String, List<String>>> staticAddressesByNetworkAndService = new HashMap<>();
+    private final Map<String, List<String>> hostAddressesByNode = new HashMap<>();
     private final PortAllocator ports = new PortAllocator();
     private final Map<String, String> attachableNetworkDrivers = new HashMap<>();
     private Optional<String> ingressNetworkId = Optional.empty();
@@ -125,6 +126,7 @@ final class AllocationState {
             staticAddressesByNetworkAndService
                     .getOrDefault(network.getId(), Map.of())
                     .forEach(addresses::reserveStatic);
+            hostAddressesByNode.forEach(addresses::reserveStatic);
             if (network.getSpec().getIngress()) {
                 ingressNetworkId = Optional.of(network.getId());
             }
@@ -141,7 +143,22 @@ final class AllocationState {
         ingressNetworkId = ingressNetworkId.filter(id -> !id.equals(network.getId()));
     }
 
+    /** Since Engine 28.2, a host cannot reach a machine that has the address of one of the host's containers. */
+    private void reserveHostAddresses(Node node) {
+        List<String> current = List.of(
+                node.getStatus().getAddr(),
+                node.getDescription().getNetworking().getDataAddress());
+        List<String> previous = hostAddressesByNode.put(node.getId(), current);
+        if (!current.equals(previous)) {
+            for (NetworkAddresses network : networks.values()) {
+                network.releaseStatic(node.getId(), previous == null ? List.of() : previous);
+                network.reserveStatic(node.getId(), current);
+            }
+        }
+    }
+
     void add(Node node) {
+        reserveHostAddresses(node);
         for (NetworkAttachment attachment : node.getAttachmentsList()) {
             network(attachment.getNetwork().getId()).ifPresent(network -> network.addNode(node.getId(), attachment));
         }

@@ -183,6 +183,17 @@ class AddressAllocationTest {
         }
 
         @Test
+        void skipsTheAddressOfANodeThatJoinsLater() {
+            swarm.network("front", "10.1.0.0/24");
+            swarm.service("web", "front");
+            Node.Builder node = swarm.store.view().nodes().get("node1").orElseThrow().toBuilder();
+            node.getStatusBuilder().setAddr("10.1.0.3");
+            swarm.write(node.build());
+
+            assertThat(swarm.addresses(swarm.task("web"))).containsExactly("10.1.0.4/24");
+        }
+
+        @Test
         void allocatesFromRangeAndSkipsReservedAddresses() {
             swarm.network("front", spec -> spec.getIpamBuilder()
                     .addConfigs(IPAMConfig.newBuilder()

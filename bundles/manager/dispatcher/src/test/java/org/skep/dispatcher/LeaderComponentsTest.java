@@ -120,7 +120,8 @@ class LeaderComponentsTest {
         store.write(tx -> tx.update(tx.nodes().get("n1").orElseThrow().toBuilder()
                 .setSpec(NodeSpec.newBuilder().setAvailability(Availability.DRAIN))
                 .build()));
-        loops.settle();
+        // A new leader first gives the scheduler time to find a node.
+        loops.advance(Duration.ofSeconds(3));
         assertThat(inState(TaskState.SHUTDOWN)).isEqualTo(2);
         assertThat(tasks().stream().filter(t -> t.getStatus().getState() == TaskState.PENDING))
                 .hasSize(2)

@@ -24,6 +24,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.ConstraintRejection;
+import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.SlotHealth;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.value.GoDuration;
@@ -48,6 +49,11 @@ record DrainProgress(Control control, InstantSource clock, Session session) {
      * @throws StillRunning if the user interrupts the wait
      */
     void await(Node node, String name, List<Task> tasks, Optional<Duration> timeout) throws InterruptedException {
+        if (!NodeRules.isHealthy(node)) {
+            session.err()
+                    .println("WARNING! Node " + name + " may not report that its tasks have stopped, because "
+                            + node.getDescription().getProblem() + ".");
+        }
         ProgressDisplay display = ProgressDisplay.forSession(session);
         IntSummaryStatistics taskCounts = new IntSummaryStatistics();
         State state = WaitLoop.every(POLL_INTERVAL, () -> read(node, name, tasks))

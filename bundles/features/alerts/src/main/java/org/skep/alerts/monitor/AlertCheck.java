@@ -3,12 +3,15 @@ package org.skep.alerts.monitor;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.alerts.condition.NodeConditions;
+import org.skep.alerts.condition.SwarmConditions;
 import org.skep.alerts.state.Alert;
 import org.skep.api.alert.Condition;
+import org.skep.api.alert.ConditionSource;
 import org.skep.api.alert.Severity;
 import org.skep.api.check.Finding;
 import org.skep.api.check.SwarmCheck;
@@ -38,9 +41,12 @@ public final class AlertCheck implements SwarmCheck {
     @Override
     public List<Finding> run() {
         SwarmView view = swarm.localView();
-        return Alert.all(view).stream()
-                .filter(alert -> alert.clearedAt().isEmpty())
-                .map(Alert::condition)
+        // Without notifiers, the stored alerts can be minutes old. The sources of other bundles expect the leader.
+        ConditionSource builtIn = new SwarmConditions(swarm);
+        Stream<Condition> stored = Alert.all(view).stream()
+                .filter(alert -> alert.clearedAt().isEmpty() && !alert.source().equals(builtIn.name()))
+                .map(Alert::condition);
+        return Stream.concat(builtIn.conditions().stream(), stored)
                 .filter(condition ->
                         condition.severity() != Severity.INFO && !CHECKED_ELSEWHERE.contains(condition.type()))
                 .map(condition -> finding(condition, view))

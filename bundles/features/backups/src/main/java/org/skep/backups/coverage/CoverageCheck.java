@@ -45,6 +45,6 @@ public final class CoverageCheck implements SwarmCheck {
                 "no usable backup contains: " + String.join("; ", data.subList(0, Math.min(MAX_LISTED, data.size())))
                         + (data.size() > MAX_LISTED ? "; and " + (data.size() - MAX_LISTED) + " more" : ""),
                 "The data is lost if its hosts fail.",
-                "Run \"backup-target create\" and \"swarm backup --target NAME --schedule @daily\"."));
+                "Run \"swarm backup --target NAME --schedule @daily\", with a target of \"backup-target ls\"."));
     }
 }

@@ -8,6 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
@@ -91,10 +93,28 @@ public record SlotHealthRules(
                 && status.getState() == TaskState.PENDING
                 && !status.getErr().isEmpty()
                 && status.getWaitsFor().isEmpty()
-                && (!status.getHeldBack()
-                        || service.getSpec().getDependsOnList().stream()
-                                .flatMap(dependency -> services.apply(dependency.getService()).stream())
-                                .anyMatch(this::runsNowhere));
+                && (!status.getHeldBack() || dependsOnServiceWithoutNode(service));
+    }
+
+    public boolean dependsOnServiceWithoutNode(Service service) {
+        return dependencies(service).anyMatch(this::runsNowhere);
+    }
+
+    /** Returns whether a service that this service depends on is about to become available. */
+    public boolean dependsOnStartingService(Service service) {
+        return dependencies(service)
+                .anyMatch(
+                        dependency -> tasks.apply(dependency.getId()).stream()
+                                .collect(Collectors.groupingBy(TaskNames::slot))
+                                .values()
+                                .stream()
+                                .map(slot -> of(dependency, slot).state())
+                                .anyMatch(state -> state == State.STARTING || state == State.UNSCHEDULABLE));
+    }
+
+    private Stream<Service> dependencies(Service service) {
+        return service.getSpec().getDependsOnList().stream()
+                .flatMap(dependency -> services.apply(dependency.getService()).stream());
     }
 
     private boolean runsNowhere(Service service) {

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import org.skep.protocol.Node;
+import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.RestartPolicy;
 import org.skep.protocol.Service;
@@ -45,6 +46,11 @@ final class TaskExplainer {
         } else {
             reasons.add(describeLive(task));
             describeNodeProblem(task).ifPresent(reasons::add);
+            nodes.apply(task.getNodeId())
+                    .filter(node ->
+                            task.hasDrainFailure() && node.getSpec().getAvailability() == NodeSpec.Availability.DRAIN)
+                    .ifPresent(node -> reasons.add("the drain cannot move the task: "
+                            + task.getDrainFailure().getError()));
             slotTasks.stream()
                     .skip(slotTasks.indexOf(task) + 1L)
                     .findFirst()

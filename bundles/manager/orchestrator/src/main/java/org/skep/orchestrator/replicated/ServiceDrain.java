@@ -19,6 +19,7 @@ import org.skep.protocol.Times;
 import org.skep.protocol.placement.SlotHealth;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.store.SpecsInUse;
+import org.skep.store.StartOrder;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
@@ -114,7 +115,11 @@ final class ServiceDrain {
                 .map(slot -> slotHealth.of(plan.service(), slot.tasks()))
                 .filter(health -> health.state() != SlotHealth.State.HEALTHY)
                 .toList();
-        List<Task> next = next(waiting, unavailable.size());
+        // A replacement could not start before its dependencies.
+        Optional<String> dependency = new StartOrder(plan.view())
+                .obstacle(plan.service().getId())
+                .filter(obstacle -> !(nodesSettled && slotHealth.dependsOnServiceWithoutNode(plan.service())));
+        List<Task> next = dependency.isPresent() ? List.of() : next(waiting, unavailable.size());
         next.forEach(this::stop);
         String error = unavailable.stream()
                 .filter(health -> next.isEmpty())
@@ -122,6 +127,9 @@ final class ServiceDrain {
                         || nodesSettled && health.state() == SlotHealth.State.UNSCHEDULABLE)
                 .map(SlotHealth::reason)
                 .findFirst()
+                .or(() -> dependency
+                        .filter(obstacle -> !slotHealth.dependsOnStartingService(plan.service()))
+                        .map("the replacement "::concat))
                 .orElse("");
         List<Task> outdated = waiting.stream()
                 .filter(task -> !task.getDrainFailure().getError().equals(error))

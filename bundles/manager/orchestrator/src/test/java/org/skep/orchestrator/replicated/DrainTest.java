@@ -12,7 +12,9 @@ import org.skep.orchestrator.OrchestratorFixture;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.ReplicatedService;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateChecks;
@@ -144,6 +146,30 @@ class DrainTest {
         holdPendingTask(true);
         swarm.advance(Duration.ofMinutes(2));
         assertThat(runningOn()).containsExactly("n1", "n1", "n1");
+    }
+
+    @Test
+    void stopFirstWaitsForTheDependenciesOfTheReplacement() {
+        create(1, UpdateOrder.STOP_FIRST, 1);
+        swarm.setOutcome("db", TaskState.FAILED);
+        swarm.create(OrchestratorFixture.spec("db", "db")
+                .setReplicated(ReplicatedService.newBuilder().setReplicas(1)));
+        swarm.store.write(tx -> {
+            Service.Builder web = swarm.service("web").toBuilder();
+            web.getSpecBuilder()
+                    .addDependsOnBuilder()
+                    .setService("db")
+                    .setCondition(ServiceDependency.Condition.HEALTHY);
+            tx.update(web.build());
+        });
+        swarm.drain("n1");
+        swarm.advance(Duration.ofSeconds(10));
+        assertThat(runningOn()).containsExactly("n1");
+        assertThat(errors()).containsExactly("the replacement waits until db is healthy");
+
+        swarm.setOutcome("db", TaskState.RUNNING);
+        letTasksRun();
+        assertThat(runningOn()).containsExactly("n2");
     }
 
     @Test

@@ -221,7 +221,7 @@ public final class DockerRuntime implements RuntimeDriver {
         engine.renegotiate();
         EngineInfo info = engineInfo();
         if (engine.address().isLocal()) {
-            dataDirectories = imageDirectory.withRootDirectory(info.info());
+            dataDirectories = imageDirectory.dataDirectories(info.info());
         }
         return info.toRuntimeInfo();
     }

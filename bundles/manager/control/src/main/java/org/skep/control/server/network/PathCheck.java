@@ -113,7 +113,7 @@ public final class PathCheck implements SwarmCheck {
             findings.add(Finding.error(
                             "network " + Names.of(network) + ": "
                                     + byNode.get(suspect).get(0).getTrouble(),
-                            "Traffic of tasks is lost between this node and "
+                            "Traffic of tasks can be lost between this node and "
                                     + (peers.size() > MAX_LISTED_PEERS
                                             ? peers.size() + " other nodes"
                                             : String.join(", ", peers))

@@ -50,8 +50,8 @@ public final class ManagerCheck implements SwarmCheck {
         for (Consensus.Member member : status.members()) {
             if (member.voter() && !member.reachable() && !member.nodeId().equals(status.self())) {
                 findings.add(Finding.error(
-                                "this manager cannot reach the manager",
-                                "The swarm tolerates the failure of " + quorum.mayFail() + " more managers.",
+                                "the manager is unreachable",
+                                "The manager does not count toward the quorum.",
                                 "Start skepd on the host, and open its swarm port (2377/tcp) to the other nodes.")
                         .on(view.nodes().get(member.nodeId()).map(Names::of).orElse(member.nodeId())));
             }

@@ -29,7 +29,7 @@ class SwarmChecksTest {
         assertThat(managerProblems(consensus)).containsExactly("false the swarm has only one manager");
         assertThat(managerProblems(consensus.with("b", true, true))).containsExactly("false the swarm has 2 managers");
         assertThat(managerProblems(consensus.with("c", true, false)))
-                .containsExactly("true this manager cannot reach the manager");
+                .containsExactly("true the manager is unreachable");
     }
 
     private void addNode(String name, String runtime) {

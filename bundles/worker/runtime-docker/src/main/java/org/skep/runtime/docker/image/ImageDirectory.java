@@ -42,7 +42,7 @@ public record ImageDirectory(Optional<String> configured, Path containerdConfig)
     }
 
     /** Returns the directory of the images, and the engine's directory for containers and volumes. */
-    public List<Path> withRootDirectory(JsonNode info) {
+    public List<Path> dataDirectories(JsonNode info) {
         return Stream.of(info.path("DockerRootDir").asText(), find(info))
                 .filter(directory -> !directory.isEmpty())
                 .distinct()

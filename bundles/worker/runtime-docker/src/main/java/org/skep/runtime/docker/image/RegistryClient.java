@@ -38,7 +38,7 @@ public record RegistryClient(EngineGateway engine) {
         }
     }
 
-    /** Returns the login that a pull of the image would use. The engine has no logins of its own. */
+    /** Returns the login that a pull of the image would use. The engine does not store logins. */
     private String findHostLogin(String reference) throws InterruptedException {
         AuthConfig login = engine.call(client -> client.pullImageCmd(reference).getAuthConfig());
         return login == null
