@@ -68,7 +68,7 @@ final class AllocationState {
             }
             case NODE -> {
                 Optional.ofNullable((Node) change.before()).ifPresent(this::remove);
-                current.nodes().get(id).ifPresent(this::add);
+                current.nodes().get(id).ifPresentOrElse(this::add, () -> releaseHostAddresses(id));
             }
             case SERVICE -> {
                 Optional.ofNullable((Service) change.before()).ifPresent(this::remove);
@@ -148,13 +148,16 @@ final class AllocationState {
         List<String> current = List.of(
                 node.getStatus().getAddr(),
                 node.getDescription().getNetworking().getDataAddress());
-        List<String> previous = hostAddressesByNode.put(node.getId(), current);
-        if (!current.equals(previous)) {
-            for (NetworkAddresses network : networks.values()) {
-                network.releaseStatic(node.getId(), previous == null ? List.of() : previous);
-                network.reserveStatic(node.getId(), current);
-            }
+        if (!current.equals(hostAddressesByNode.get(node.getId()))) {
+            releaseHostAddresses(node.getId());
+            hostAddressesByNode.put(node.getId(), current);
+            networks.values().forEach(network -> network.reserveStatic(node.getId(), current));
         }
+    }
+
+    private void releaseHostAddresses(String nodeId) {
+        Optional.ofNullable(hostAddressesByNode.remove(nodeId))
+                .ifPresent(addresses -> networks.values().forEach(network -> network.releaseStatic(nodeId, addresses)));
     }
 
     void add(Node node) {

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -109,7 +110,7 @@ public record SlotHealthRules(
                                 .values()
                                 .stream()
                                 .map(slot -> of(dependency, slot).state())
-                                .anyMatch(state -> state == State.STARTING || state == State.UNSCHEDULABLE));
+                                .anyMatch(state -> state == State.STARTING));
     }
 
     private Stream<Service> dependencies(Service service) {
@@ -117,11 +118,15 @@ public record SlotHealthRules(
                 .flatMap(dependency -> services.apply(dependency.getService()).stream());
     }
 
+    /** A drain leaves no pending task of a global service, or of a service without restarts. */
     private boolean runsNowhere(Service service) {
-        List<Task> active = tasks.apply(service.getId()).stream()
-                .filter(SlotHealthRules::isActive)
-                .toList();
-        return !active.isEmpty() && active.stream().allMatch(task -> isUnschedulable(task, service));
+        Collection<Task> all = tasks.apply(service.getId());
+        List<Task> active = all.stream().filter(SlotHealthRules::isActive).toList();
+        Set<TaskState> states =
+                all.stream().map(task -> task.getStatus().getState()).collect(Collectors.toSet());
+        return active.isEmpty()
+                ? !service.hasJobStatus() && states.contains(TaskState.SHUTDOWN) && !states.contains(TaskState.COMPLETE)
+                : active.stream().allMatch(task -> isUnschedulable(task, service));
     }
 
     public static String reason(Task task) {

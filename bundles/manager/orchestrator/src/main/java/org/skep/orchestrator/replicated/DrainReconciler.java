@@ -87,7 +87,7 @@ public final class DrainReconciler implements Reconciler {
             Optional<Service> service =
                     view.services().get(id).filter(found -> found.getSpec().hasReplicated());
             if (service.isPresent()) {
-                new ServiceDrain(new ServicePlan(view, service.get(), timers.now())).advance(store, nodesSettled);
+                new ServiceDrain(store, new ServicePlan(view, service.get(), timers.now()), nodesSettled).advance();
             }
         }
         if (!serviceIds.isEmpty() && !polling) {

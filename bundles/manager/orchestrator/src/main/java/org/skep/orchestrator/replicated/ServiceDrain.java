@@ -1,6 +1,7 @@
 package org.skep.orchestrator.replicated;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -9,13 +10,19 @@ import org.skep.orchestrator.plan.RestartRules;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
+import org.skep.orchestrator.plan.TaskFactory;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.RestartSupervisor;
 import org.skep.orchestrator.update.UpdateSettings;
+import org.skep.orchestrator.update.UpdateStates;
 import org.skep.protocol.CheckedUpdates;
+import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
+import org.skep.protocol.placement.NodeRules;
+import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.SlotHealth;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.store.SpecsInUse;
@@ -28,121 +35,131 @@ import org.skep.store.volume.DrainRules;
 /** The next step of the drains of one service. The step is derived from the stored tasks, so any leader can continue. */
 final class ServiceDrain {
 
+    private final Store store;
     private final ServicePlan plan;
+    private final Service service;
     private final UpdateSettings settings;
+    private final DrainRules rules;
     private final SlotHealthRules slotHealth;
+    private final boolean nodesSettled;
 
-    /** The tasks that are still to be moved, in the order of their slots. */
-    private final List<Task> remaining;
+    /** The tasks for which the scheduler has found no node. The data of one slot says nothing about other slots. */
+    private final List<Task> unschedulable;
 
-    ServiceDrain(ServicePlan plan) {
+    /** @param nodesSettled whether a task that the scheduler has rejected is known to fit on no node */
+    ServiceDrain(Store store, ServicePlan plan, boolean nodesSettled) {
+        this.store = store;
         this.plan = plan;
-        settings = UpdateSettings.configured(plan.service().getSpec());
-        slotHealth = new DrainRules(plan.view()).slotHealth(plan.now());
-        remaining = activeTasks()
-                .filter(task -> TaskStates.isNodeDrained(task, plan.view())
-                        && TaskMover.isRunningInPlace(task, plan.view())
-                        && new DrainRules(plan.view()).movesInUpdateOrder(task))
+        this.nodesSettled = nodesSettled;
+        service = plan.service();
+        settings = UpdateSettings.configured(service.getSpec());
+        rules = new DrainRules(plan.view());
+        slotHealth = rules.slotHealth(plan.now());
+        unschedulable = activeTasks()
+                .filter(task -> nodesSettled && slotHealth.isUnschedulable(task, service) && !rules.needsData(task))
                 .toList();
     }
 
-    /** @param nodesSettled whether a task that the scheduler has rejected is known to fit on no node */
-    void advance(Store store, boolean nodesSettled) throws InterruptedException {
-        if (nodesSettled && activeTasks().anyMatch(this::fitsNowhere)) {
-            remaining.forEach(this::stop);
-        } else {
-            remaining.stream().filter(this::stopsAtOnce).forEach(this::stop);
-            List<Task> waiting = remaining.stream()
-                    .filter(task -> !stopsAtOnce(task) && !isBeingReplaced(task))
-                    .toList();
-            if (settings.startFirst()) {
-                startReplacements(store, waiting);
-            } else {
-                stopNextTasks(store, waiting, nodesSettled);
-            }
-        }
+    void advance() throws InterruptedException {
+        boolean noOtherNode = nodesSettled && plan.view().nodes().all().stream().noneMatch(NodeRules::takesNewTasks);
+        Map<Boolean, List<Task>> byStop = activeTasks()
+                .filter(task -> TaskStates.isNodeDrained(task, plan.view())
+                        && TaskMover.isRunningInPlace(task, plan.view())
+                        && rules.movesInUpdateOrder(task))
+                .collect(Collectors.partitioningBy(task -> noOtherNode || stopsAtOnce(task)));
+        byStop.get(true).forEach(this::stop);
+        List<Task> remaining = byStop.get(false);
+        List<Task> waiting =
+                remaining.stream().filter(task -> !isBeingReplaced(task)).toList();
+        Optional<String> error = settings.startFirst() ? startReplacements(remaining, waiting) : stopNextTasks(waiting);
         plan.commit(store);
+        storeError(remaining, error.orElse(""));
     }
 
     private Stream<Task> activeTasks() {
         return plan.slots().values().stream().flatMap(slot -> slot.activeTasks().stream());
     }
 
-    /** A task of another revision, or with the data of another slot, says nothing about the remaining tasks. */
-    private boolean fitsNowhere(Task task) {
-        return slotHealth.isUnschedulable(task, plan.service())
-                && !isOnTrial(task)
-                && !new DrainRules(plan.view()).needsData(task);
-    }
-
     /** The old task of a canary's slot keeps serving. A task without restarts gets no replacement to wait for. */
     private boolean stopsAtOnce(Task task) {
-        return CheckedUpdates.isCanary(task, plan.service()) || !RestartRules.shouldRestart(task, slotOf(task));
+        return CheckedUpdates.isCanary(task, service)
+                || !RestartRules.shouldRestart(task, slotOf(task))
+                || fitsNowhere(task);
     }
 
-    /** Returns whether the task belongs to a waiting or paused update, which replaces no old tasks now. */
-    private boolean isOnTrial(Task task) {
-        return SpecsInUse.keepsOldTasks(plan.service())
-                && task.getSpecVersion().equals(plan.service().getSpecVersion());
+    /** During an update, an old task may fit on other nodes although its replacement does not. */
+    private boolean fitsNowhere(Task task) {
+        Service revision = TaskFactory.revisionOf(task, service);
+        return unschedulable.stream().anyMatch(other -> other.getSpecVersion().equals(revision.getSpecVersion()))
+                && replacements(task).allMatch(unschedulable::contains)
+                && !(UpdateStates.isInProgress(service)
+                        && Outdated.test(task, revision, plan.view().nodes()::get));
     }
 
-    /** Returns whether a move or an update has already started another task in the slot. */
     private boolean isBeingReplaced(Task task) {
-        return task.hasRelocation()
-                || slotOf(task).activeTasks().stream().anyMatch(other -> !other.equals(task) && !isOnTrial(other));
+        return task.hasRelocation() || replacements(task).findAny().isPresent();
     }
 
-    private void startReplacements(Store store, List<Task> waiting) throws InterruptedException {
+    /** Returns the tasks that a move or an update has started in the slot. A waiting or paused update replaces nothing. */
+    private Stream<Task> replacements(Task task) {
+        return slotOf(task).activeTasks().stream()
+                .filter(other -> !other.equals(task))
+                .filter(other -> !SpecsInUse.keepsOldTasks(service)
+                        || other.getSpecVersion()
+                                .equals(TaskFactory.revisionOf(task, service).getSpecVersion()));
+    }
+
+    /** @return why the remaining tasks cannot move */
+    private Optional<String> startReplacements(List<Task> remaining, List<Task> waiting) throws InterruptedException {
         List<Task> ready = waiting.stream()
                 .filter(task -> !plan.now()
                         .isBefore(Times.instant(task.getDrainFailure().getRetryAt())))
                 .toList();
-        long unfinished = remaining.stream().filter(this::isBeingReplaced).count() + waiting.size() - ready.size();
-        Batches.update(store, next(ready, unfinished), task -> 2, (tx, task) -> {
+        Batches.update(store, next(ready, remaining.size() - ready.size()), task -> 2, (tx, task) -> {
             if (isUnchanged(tx, task)) {
-                TaskMover.beginDrainMove(tx, task, plan.service(), plan.now());
+                TaskMover.beginDrainMove(tx, task, service, plan.now());
             }
         });
+        return remaining.stream()
+                .filter(ServiceDrain::hasOwnFailure)
+                .map(task -> "the move of task " + TaskNames.of(task) + " has failed")
+                .findFirst()
+                .or(() -> remaining.stream()
+                        .flatMap(this::replacements)
+                        .filter(unschedulable::contains)
+                        .map(task -> "task " + TaskNames.of(task) + " is pending: " + SlotHealthRules.reason(task))
+                        .findFirst());
     }
 
-    /** Every unavailable slot counts, so that a drain never stops the last tasks that work. */
-    private void stopNextTasks(Store store, List<Task> waiting, boolean nodesSettled) throws InterruptedException {
+    /**
+     * Every unavailable slot counts, so that a drain never stops the last tasks that work.
+     *
+     * @return why the waiting tasks cannot move
+     */
+    private Optional<String> stopNextTasks(List<Task> waiting) {
         Set<SlotKey> waitingSlots =
                 waiting.stream().map(task -> slotOf(task).key()).collect(Collectors.toSet());
         List<SlotHealth> unavailable = plan.slots().values().stream()
                 .filter(slot -> !waitingSlots.contains(slot.key()))
                 .filter(slot -> !slot.activeTasks().isEmpty() || wasOnDrainedNode(slot))
-                .map(slot -> slotHealth.of(plan.service(), slot.tasks()))
+                .map(slot -> slotHealth.of(service, slot.tasks()))
                 .filter(health -> health.state() != SlotHealth.State.HEALTHY)
                 .toList();
         // A replacement could not start before its dependencies.
         Optional<String> dependency = new StartOrder(plan.view())
-                .obstacle(plan.service().getId())
-                .filter(obstacle -> !(nodesSettled && slotHealth.dependsOnServiceWithoutNode(plan.service())));
+                .obstacle(service.getId())
+                .filter(obstacle -> !(nodesSettled && slotHealth.dependsOnServiceWithoutNode(service)));
         List<Task> next = dependency.isPresent() ? List.of() : next(waiting, unavailable.size());
         next.forEach(this::stop);
-        String error = unavailable.stream()
+        return unavailable.stream()
                 .filter(health -> next.isEmpty())
                 .filter(health -> health.state() == SlotHealth.State.FAILED
                         || nodesSettled && health.state() == SlotHealth.State.UNSCHEDULABLE)
                 .map(SlotHealth::reason)
                 .findFirst()
                 .or(() -> dependency
-                        .filter(obstacle -> !slotHealth.dependsOnStartingService(plan.service()))
-                        .map("the replacement "::concat))
-                .orElse("");
-        List<Task> outdated = waiting.stream()
-                .filter(task -> !task.getDrainFailure().getError().equals(error))
-                .toList();
-        Batches.update(store, outdated, (tx, task) -> {
-            if (isUnchanged(tx, task)) {
-                Task.Builder changed = task.toBuilder().clearDrainFailure();
-                if (!error.isEmpty()) {
-                    changed.getDrainFailureBuilder().setError(error);
-                }
-                tx.update(changed.build());
-            }
-        });
+                        .filter(obstacle -> nodesSettled && !slotHealth.dependsOnStartingService(service))
+                        .map("the replacement "::concat));
     }
 
     /** A slot that has used up its restarts blocks only the drain that has moved the slot. */
@@ -160,10 +177,31 @@ final class ServiceDrain {
                         .toList();
     }
 
+    /** The {@link TaskMover} stores such a failure. */
+    private static boolean hasOwnFailure(Task task) {
+        return task.getDrainFailure().hasRetryAt();
+    }
+
+    private void storeError(List<Task> remaining, String error) throws InterruptedException {
+        List<Task> outdated = remaining.stream()
+                .filter(task -> !hasOwnFailure(task)
+                        && !task.getDrainFailure().getError().equals(error))
+                .toList();
+        Batches.update(store, outdated, (tx, task) -> {
+            if (isUnchanged(tx, task)) {
+                Task.Builder changed = task.toBuilder().clearDrainFailure();
+                if (!error.isEmpty()) {
+                    changed.getDrainFailureBuilder().setError(error);
+                }
+                tx.update(changed.build());
+            }
+        });
+    }
+
     /** A skipped change is repeated in the next step. */
     private boolean isUnchanged(View view, Task task) {
         return view.tasks().get(task.getId()).equals(Optional.of(task))
-                && view.services().get(task.getServiceId()).equals(Optional.of(plan.service()));
+                && view.services().get(service.getId()).equals(Optional.of(service));
     }
 
     private void stop(Task task) {
@@ -171,6 +209,6 @@ final class ServiceDrain {
     }
 
     private Slot slotOf(Task task) {
-        return plan.slots().get(SlotKey.of(task, plan.service()));
+        return plan.slots().get(SlotKey.of(task, service));
     }
 }

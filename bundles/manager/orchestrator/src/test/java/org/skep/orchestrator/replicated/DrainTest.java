@@ -15,6 +15,7 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.ReplicatedService;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateChecks;
@@ -170,6 +171,64 @@ class DrainTest {
         swarm.setOutcome("db", TaskState.RUNNING);
         letTasksRun();
         assertThat(runningOn()).containsExactly("n2");
+    }
+
+    @Test
+    void taskKeepsRunningWhileItsReplacementStartsEvenIfOtherTasksFitNowhere() {
+        create(2, UpdateOrder.START_FIRST, 2);
+        swarm.setOutcome("v1", TaskState.STARTING);
+        swarm.limitSchedulableSlots(1);
+        swarm.drain("n1");
+        holdPendingTask(false);
+        swarm.advance(Duration.ofSeconds(3));
+
+        assertThat(swarm.slots(swarm.running("web"))).containsExactly(1L);
+    }
+
+    @Test
+    void updateThatFitsNowhereBlocksTheDrain() {
+        create(2, UpdateOrder.START_FIRST, 1);
+        swarm.limitSchedulableSlots(0);
+        swarm.image("web", "v2");
+        holdPendingTask(false);
+        swarm.drain("n1");
+        swarm.advance(Duration.ofSeconds(10));
+
+        assertThat(runningOn()).containsExactly("n1", "n1");
+        assertThat(errors()).hasSize(2).containsOnly("task web.1 is pending: pending");
+    }
+
+    @Test
+    void tasksThatWaitBehindAFailedMoveNameIt() {
+        createAndDrain(2, UpdateOrder.START_FIRST, 1, TaskState.FAILED);
+        swarm.advance(Duration.ofSeconds(3));
+
+        assertThat(errors()).hasSize(2).contains("the move of task web.1 has failed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void taskStopsIfItsGlobalDependencyRunsNowhereElse(boolean singleNode) {
+        create(1, UpdateOrder.STOP_FIRST, 1);
+        ServiceSpec.Builder agent = OrchestratorFixture.global("agent");
+        agent.getTaskBuilder().getPlacementBuilder().addConstraints("node.id==n1");
+        swarm.create(agent);
+        swarm.store.write(tx -> {
+            Service.Builder web = swarm.service("web").toBuilder();
+            web.getSpecBuilder().addDependsOnBuilder().setService("agent");
+            tx.update(web.build());
+        });
+        if (singleNode) {
+            swarm.down("n2");
+        }
+        swarm.limitSchedulableSlots(0);
+        swarm.stopLeader();
+        swarm.drain("n1");
+        swarm.end(swarm.running("agent").get(0), TaskState.SHUTDOWN);
+        swarm.start();
+        swarm.advance(Duration.ofSeconds(5));
+
+        assertThat(runningOn()).isEmpty();
     }
 
     @Test
