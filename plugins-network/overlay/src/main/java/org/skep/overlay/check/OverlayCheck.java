@@ -22,8 +22,8 @@ import org.skep.overlay.host.LinuxHostSystem;
 @Component
 public final class OverlayCheck implements HostCheck {
 
-    /** The rule of firewalld's {@code IPv6_rpfilter=strict}. */
-    private static final String STRICT_IPV6_FILTER = "fib saddr . mark . iif oif missing drop";
+    /** The start of the rule of firewalld's {@code IPv6_rpfilter=strict}. */
+    private static final String STRICT_IPV6_FILTER = "fib saddr . mark . iif ";
 
     private final HostSupportCheck support;
     private final Swarm swarm;
