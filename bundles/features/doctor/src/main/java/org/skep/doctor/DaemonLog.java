@@ -24,11 +24,14 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.swarm.NodeQuery;
 import org.skep.api.swarm.NodeQueryHandler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads this daemon's log in chunks, across the rotated files. */
 @Component(service = {DaemonLog.class, NodeQueryHandler.class})
 public final class DaemonLog implements NodeQueryHandler<DaemonLog.Request, DaemonLog.Chunk> {
 
+    private static final Logger LOG = LoggerFactory.getLogger(DaemonLog.class);
     private static final NodeQuery<Request, Chunk> QUERY = new NodeQuery<>("log", Request.class, Chunk.class);
     private static final Pattern FILE_NAME = Pattern.compile("skepd\\.log(\\.\\d)?");
     private static final int CHUNK_BYTES = 512 << 10;
@@ -84,8 +87,7 @@ public final class DaemonLog implements NodeQueryHandler<DaemonLog.Request, Daem
                     return chunk;
                 }
             } catch (NoSuchFileException e) {
-                // A rotation has renamed the file, so the next attempt finds the file under its new name.
-                continue;
+                LOG.debug("Reading the log again, because a rotation has renamed {}", e.getFile());
             }
         }
     }
