@@ -82,7 +82,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
         FaultySite.createRouted(swarm, "");
         VirtualHost via = swarm.leader();
         VirtualHost host = swarm.followers().get(0);
-        SwarmFixture.eventually("the swarm is healthy", () -> !findings(via, 0).contains("error"));
+        SwarmFixture.eventually("the swarm is healthy", () -> via.skep("doctor").status() == 0);
         assertThat(findings(via, 0)).contains("warning backups : no usable backup contains: state");
 
         List<String> programs = List.of("rsync", "restic", "haproxy", "nft");
