@@ -91,6 +91,18 @@ class NetworkConnectivityCheckTest {
     }
 
     @Test
+    void lostPacketsAreNotADifferentMtu() throws Exception {
+        CompletableFuture<List<NetworkPath>> paths = check();
+        Map<String, FakeNodes.ReceivedRequest> asked = asked();
+        answer(asked.get("n1"), path("n2").setReached(true).setMtu(1450));
+        answer(asked.get("n2"), path("n1").setReached(true).setMtu(1350).setTrouble("lost"));
+
+        assertThat(paths.get(60, TimeUnit.SECONDS))
+                .extracting(NetworkPath::getTrouble)
+                .containsExactly("", "lost");
+    }
+
+    @Test
     void rejectsLocalNetwork() {
         assertThatThrownBy(() -> managers.get("b")
                         .control

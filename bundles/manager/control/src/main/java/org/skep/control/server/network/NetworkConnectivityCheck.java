@@ -102,10 +102,12 @@ public final class NetworkConnectivityCheck {
                 }
             }
         }
+        // A path that loses packets reports the size that arrives, and not the MTU of its host.
         Map<List<String>, Integer> mtus = all.stream()
+                .filter(path -> path.getTrouble().isEmpty())
                 .collect(Collectors.toMap(path -> List.of(path.getFromNode(), path.getToNode()), NetworkPath::getMtu));
         return all.stream()
-                .map(path -> withMtuMismatch(path, mtus.get(List.of(path.getToNode(), path.getFromNode()))))
+                .map(path -> withMtuMismatch(path, mtus.getOrDefault(List.of(path.getToNode(), path.getFromNode()), 0)))
                 .toList();
     }
 
