@@ -85,8 +85,9 @@ record RevisionTraffic(RevisionTrafficQuery.Update tasks, List<Traffic> nodes, b
     /** The last minute shows a sudden failure, and the long periods show a failure of a site with few requests. */
     private Optional<String> compare(RequestResult result, double margin, String verb) {
         return Stream.of(recent(result), overlapping(series(result, /* longTerm= */ true)))
-                .map(periods -> ErrorComparison.of(periods).withOpen(newOpen().waiting()))
-                .filter(comparison -> comparison.exceeds(margin))
+                .map(ErrorComparison::of)
+                // Open requests may still succeed, so they count in the decision. The message has only known results.
+                .filter(comparison -> comparison.withOpen(newOpen().waiting()).exceeds(margin))
                 .findFirst()
                 .map(comparison -> comparison.describe(verb));
     }

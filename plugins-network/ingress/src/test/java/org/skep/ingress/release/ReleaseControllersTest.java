@@ -115,6 +115,7 @@ class ReleaseControllersTest {
         pass(30);
         assertThat(service().reason()).endsWith("waiting for promotion");
         periods = List.of(new Period(0, 190, 0, 10, 10));
+        details = Optional.of(new Details(List.of(), OpenRequests.NONE, new OpenRequests(1, 0, 0, 0), 0));
         pass(2);
         assertThat(service().updateMessage())
                 .isEqualTo(
