@@ -71,6 +71,9 @@ public final class Examination {
         try {
             Future<List<Result>> ofSwarm = threads.submit(() -> CheckRunner.run(checks, SWARM_TIMEOUT));
             List<Result> ofNodes = checkNodes(nodes);
+            if (wholeSwarm) {
+                hosts.swarmNotChecked().ifPresent(finding -> ofNodes.add(new Result("swarm", finding)));
+            }
             return Stream.concat(
                             ofNodes.stream(),
                             ofSwarm.get().stream()
@@ -136,8 +139,13 @@ public final class Examination {
         Instant received = Instant.now();
         List<Result> results = new ArrayList<>();
         for (Host host : nodes) {
-            Instant time =
-                    reports.containsKey(host.id()) ? reports.get(host.id()).time() : sent;
+            if (!reports.containsKey(host.id())) {
+                Finding finding = Finding.warning(
+                        "the node did not report its time", "The clock was not checked.", "Run \"doctor\" again.");
+                results.add(new Result("clock", finding.on(host.name())));
+                continue;
+            }
+            Instant time = reports.get(host.id()).time();
             boolean behind = time.isBefore(sent);
             Duration offset = behind ? Duration.between(time, sent) : Duration.between(received, time);
             if (offset.compareTo(MAX_CLOCK_OFFSET) > 0) {

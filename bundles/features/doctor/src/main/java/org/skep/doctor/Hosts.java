@@ -16,12 +16,15 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.check.Finding;
 import org.skep.api.swarm.NodeInfo;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.NodeQuery;
 import org.skep.api.swarm.NodeQueryHandler;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
+import org.skep.control.Swarm.State;
+import org.skep.control.Swarm.Status;
 
 /** Finds nodes in this manager's own copy of the state, so that the commands also work without a quorum. */
 @Component(service = Hosts.class)
@@ -34,17 +37,14 @@ public final class Hosts {
 
     private final Swarm swarm;
     private final NodeQueries queries;
-    private final Supplier<Host> self;
+    private final Supplier<Status> self;
 
     @Activate
     public Hosts(@Reference Swarm swarm, @Reference NodeQueries queries, @Reference org.skep.control.Swarm membership) {
-        this(swarm, queries, () -> {
-            org.skep.control.Swarm.Status status = membership.membership();
-            return new Host(status.nodeId(), status.hostname(), true, Optional.empty());
-        });
+        this(swarm, queries, membership::membership);
     }
 
-    Hosts(Swarm swarm, NodeQueries queries, Supplier<Host> self) {
+    Hosts(Swarm swarm, NodeQueries queries, Supplier<Status> self) {
         this.swarm = swarm;
         this.queries = queries;
         this.self = self;
@@ -59,9 +59,28 @@ public final class Hosts {
         }
     }
 
+    /** Returns the reason why this member of a swarm cannot check the other nodes. */
+    Optional<Finding> swarmNotChecked() {
+        Status status = self.get();
+        if (status.state() == State.INACTIVE) {
+            return Optional.empty();
+        }
+        try {
+            swarm.localView();
+            return Optional.empty();
+        } catch (SkepException e) {
+            String effect = "The swarm and its other nodes were not checked.";
+            return Optional.of(
+                    status.manager() || status.state() == State.LOCKED
+                            ? Finding.error("this manager cannot read the state: " + e.line(), effect, "See \"info\".")
+                            : Finding.warning("this node is not a manager", effect, "Run \"doctor\" on a manager."));
+        }
+    }
+
     /** Returns all nodes on a manager, and otherwise only this host. */
     List<Host> all() {
-        Host local = self.get();
+        Status status = self.get();
+        Host local = new Host(status.nodeId(), status.hostname(), true, Optional.empty());
         return view().map(view -> view.nodes().stream()
                         .map(node -> new Host(
                                 node.id(),

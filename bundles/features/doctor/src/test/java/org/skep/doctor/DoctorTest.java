@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,11 +18,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.SkepException;
 import org.skep.api.check.Check;
 import org.skep.api.check.Finding;
 import org.skep.api.check.HostCheck;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Role;
+import org.skep.api.swarm.Swarm;
+import org.skep.control.Swarm.State;
+import org.skep.control.Swarm.Status;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.testkit.FakeNodeQueries;
@@ -56,13 +61,17 @@ class DoctorTest {
 
     @BeforeEach
     void createSwarm() {
-        String self = swarm.view().nodes().get(0).id();
         worker = swarm.addNode("worker1");
         swarm.setFeatureLevel(worker, 4);
+        createDoctor(swarm.swarm(), true);
+    }
+
+    private void createDoctor(Swarm state, boolean manager) {
+        String self = swarm.view().nodes().get(0).id();
         Hosts hosts = new Hosts(
-                swarm.swarm(),
+                state,
                 new FakeNodeQueries(id -> silent.contains(id) ? Optional.empty() : Optional.of(checks)),
-                () -> new Hosts.Host(self, "manager1", true, Optional.empty()));
+                () -> new Status(State.ACTIVE, self, "c", manager, manager, "", "", "", Optional.empty(), List.of(), "manager1", "", ""));
         doctor = new Doctor(
                 hosts, new Examination(hosts, checks), new BugReport(hosts, checks, new DaemonLog(directory)));
     }
@@ -112,6 +121,20 @@ class DoctorTest {
         assertThat(lines(run()))
                 .contains(
                         "ERROR [node] worker1: the swarm has no quorum", "ERROR [restic] manager1: restic is missing");
+    }
+
+    @Test
+    void reportsThatTheSwarmWasNotChecked() {
+        Swarm unreadable = (Swarm) Proxy.newProxyInstance(
+                Swarm.class.getClassLoader(), new Class<?>[] {Swarm.class}, (proxy, method, arguments) -> {
+                    throw SkepException.state("UNAVAILABLE", "no store", "");
+                });
+
+        createDoctor(unreadable, true);
+        assertThat(lines(run())).contains("ERROR [swarm] swarm: this manager cannot read the state: no store");
+
+        createDoctor(unreadable, false);
+        assertThat(lines(run())).contains("WARNING [swarm] swarm: this node is not a manager");
     }
 
     @Test

@@ -121,7 +121,11 @@ public final class NodeReboot implements ShellCommand {
         if (abort) {
             swarm.update(tx -> Reboot.stored(tx).ifPresent(reboot -> tx.put(Reboot.TYPE, Reboot.NAME, reboot.abort())));
         }
-        Optional<Reboot> last = Reboot.stored(swarm.localView());
+        // This manager's copy may lag, so only the leader can confirm that a reboot has ended.
+        Optional<Reboot> last = Reboot.stored(swarm.localView()).filter(reboot -> !reboot.hasEnded());
+        if (last.isEmpty() || store.consensus().flatMap(raft -> raft.status().leader()).isPresent()) {
+            last = Reboot.stored(swarm.view());
+        }
         return last.isPresent() ? follow(last.get(), session) : Outcome.text("no reboot has been started");
     }
 
@@ -184,7 +188,7 @@ public final class NodeReboot implements ShellCommand {
                 })
                 .detachedMessage("The reboot continues in the background.\nUse `node reboot` to follow it.")
                 .until(reboot -> detach || reboot.hasEnded());
-        if (last.phase() == Reboot.Phase.STOPPED && !abort) {
+        if (last.phase() == Reboot.Phase.STOPPED && !(abort && last.aborted())) {
             throw SkepException.state(
                     "REBOOT_STOPPED",
                     last.describe(),

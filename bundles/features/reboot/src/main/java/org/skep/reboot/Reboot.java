@@ -80,6 +80,11 @@ public record Reboot(
         return new Reboot(plan, finished, phase, since, before, message, true);
     }
 
+    /** An earlier abort must not dismiss the alert of this failure. */
+    Reboot fail(String cause, Instant now) {
+        return new Reboot(plan, finished, Phase.CANCELLING, now, before, cause, false);
+    }
+
     Reboot nextStep(Instant now) {
         Phase next = finished + 1 == plan.steps().size() ? Phase.DONE : Phase.WAITING;
         return new Reboot(plan, finished + 1, next, now, Optional.empty(), "", aborted);

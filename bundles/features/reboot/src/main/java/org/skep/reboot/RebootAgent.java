@@ -40,7 +40,6 @@ public final class RebootAgent implements NodeQueryHandler<RebootAgent.Request, 
     static final NodeQuery<Request, Status> QUERY = new NodeQuery<>("status", Request.class, Status.class);
 
     private static final Logger LOG = LoggerFactory.getLogger(RebootAgent.class);
-    private static final Path REQUIRED_FILE = Path.of("/run/reboot-required");
     private static final int MAX_OUTPUT_BYTES = 300;
 
     /** Higher statuses mean that a signal has ended the command, as the shutdown itself may do. */
@@ -155,7 +154,7 @@ public final class RebootAgent implements NodeQueryHandler<RebootAgent.Request, 
     public Status handle(Request request) throws IOException, InterruptedException {
         return switch (request.question()) {
             case PRESENT -> new Status(true, "");
-            case REQUIRED -> new Status(isRequired(), "");
+            case REQUIRED -> new Status(new RebootRequirement(Path.of("/")).exists(), "");
             case FAILED -> {
                 Attempt last = attempt;
                 String failure =
@@ -164,13 +163,6 @@ public final class RebootAgent implements NodeQueryHandler<RebootAgent.Request, 
             }
             case UNHEALTHY -> checkRuntime();
         };
-    }
-
-    /** Debian's packages create the file. Red Hat systems have the program, which exits with 1. */
-    private static boolean isRequired() throws IOException, InterruptedException {
-        Optional<Program> program = Program.find("needs-restarting");
-        return Files.exists(REQUIRED_FILE)
-                || program.isPresent() && program.get().run("-r").status() == 1;
     }
 
     /** The node's description ignores a runtime that has been unavailable only since the boot. */

@@ -99,15 +99,15 @@ public final class RebootController implements Controller {
         View view = store.view();
         Optional<Node> node = view.nodes().get(reboot.step().nodeId());
         if (node.isEmpty()) {
-            return cancel(reboot, "the node was removed", now);
+            return reboot.fail("the node was removed", now);
         }
         // A node that is already rebooting is brought back first.
         if (reboot.aborted() && reboot.phase().compareTo(Phase.REBOOTING) < 0) {
-            return cancel(reboot, "the reboot was aborted", now);
+            return reboot.in(Phase.CANCELLING, now).with("the reboot was aborted");
         }
         boolean draining = reboot.phase() == Phase.DRAINING || reboot.phase() == Phase.STOPPING;
         if (draining && !hasOwnDrain(reboot, node.get().getSpec())) {
-            return cancel(reboot, "the node's availability was changed", now);
+            return reboot.fail("the node's availability was changed", now);
         }
         Consensus consensus = store.consensus().orElseThrow();
         NodeReadiness readiness = new NodeReadiness(view, consensus.status(), node.get(), now);
@@ -118,7 +118,7 @@ public final class RebootController implements Controller {
                 : runPhase(reboot, readiness, consensus);
         if (overdue && next.phase() == reboot.phase()) {
             String limit = "timed out after " + GoDuration.print(reboot.plan().timeout());
-            return cancel(reboot, next.message().isEmpty() ? limit : limit + ": " + next.message(), now);
+            return reboot.fail(next.message().isEmpty() ? limit : limit + ": " + next.message(), now);
         }
         return next;
     }
@@ -196,7 +196,7 @@ public final class RebootController implements Controller {
         if (bootId.equals(reboot.before().orElseThrow().bootId())) {
             Optional<Status> failed = connected ? ask(reboot, Question.FAILED).filter(Status::yes) : Optional.empty();
             return failed.isPresent()
-                    ? cancel(reboot, failed.get().reason(), readiness.now())
+                    ? reboot.fail(failed.get().reason(), readiness.now())
                     : reboot.with("the node has not returned from a reboot");
         }
         Optional<String> problem = readiness.connection().or(readiness::health);
@@ -229,10 +229,6 @@ public final class RebootController implements Controller {
 
     private static Map<String, Integer> workingSlots(Reboot reboot) {
         return reboot.before().orElseThrow().workingSlots();
-    }
-
-    private static Reboot cancel(Reboot reboot, String cause, Instant now) {
-        return reboot.in(Phase.CANCELLING, now).with(cause);
     }
 
     /** Keeps an availability that an admin has set in the meantime. */

@@ -204,6 +204,20 @@ class RebootTest {
     }
 
     @Test
+    void nodeThatDoesNotReturnAfterAnAbortHasAnAlert() throws InterruptedException {
+        swarm.start("w1", "m2");
+        swarm.advance(30);
+        Reboot aborted = swarm.reboot().abort();
+        swarm.swarm.update(tx -> tx.put(Reboot.TYPE, Reboot.NAME, aborted));
+        swarm.advance(200);
+
+        assertThat(new RebootConditions(swarm.swarm).conditions())
+                .singleElement()
+                .asString()
+                .contains("the node has not returned from a reboot");
+    }
+
+    @Test
     void servicesThatFitNowhereElseAreNamedAndStopWithTheirDependents() throws InterruptedException {
         swarm.changeNode(
                 "m2", node -> node.getDescriptionBuilder().getResourcesBuilder().setMemoryBytes(100));

@@ -51,7 +51,7 @@ public final class PathCheck implements SwarmCheck {
 
     @Override
     public List<Finding> run() {
-        // The check of the managers reports a lost quorum.
+        // The check of the managers reports a lost quorum, and a manager without Raft.
         if (store.consensus()
                 .filter(consensus -> Quorum.of(consensus.status()).holds())
                 .isEmpty()) {

@@ -35,7 +35,10 @@ public final class ManagerCheck implements SwarmCheck {
     public List<Finding> run() {
         return store.consensus()
                 .map(consensus -> check(consensus.status(), store.localView()))
-                .orElse(List.of());
+                .orElse(List.of(Finding.error(
+                        "Raft is not running on this manager",
+                        "The manager does not count toward the quorum, and the other managers were not checked.",
+                        "See \"bundle diag\" and \"node logs self\".")));
     }
 
     static List<Finding> check(Consensus.Status status, View view) {

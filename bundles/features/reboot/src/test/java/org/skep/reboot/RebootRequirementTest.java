@@ -1,0 +1,23 @@
+package org.skep.reboot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RebootRequirementTest {
+
+    @Test
+    void kernelThatWasInstalledAfterTheBootRequiresAReboot(@TempDir Path root) throws Exception {
+        Files.createFile(Files.createDirectory(root.resolve("boot")).resolve("vmlinuz-6.1.0-40"));
+        Path stat = Files.createDirectory(root.resolve("proc")).resolve("stat");
+
+        Files.writeString(stat, "cpu 1\nbtime 1000\n");
+        assertThat(new RebootRequirement(root).exists()).isTrue();
+
+        Files.writeString(stat, "cpu 1\nbtime 99999999999\n");
+        assertThat(new RebootRequirement(root).exists()).isFalse();
+    }
+}
