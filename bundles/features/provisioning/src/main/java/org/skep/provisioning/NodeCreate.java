@@ -1,12 +1,16 @@
 package org.skep.provisioning;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.Differences;
+import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -14,6 +18,9 @@ import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeRole;
+import org.skep.protocol.NodeStatus;
 import org.skep.shell.commands.feature.SshOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,6 +69,9 @@ public final class NodeCreate implements ShellCommand {
             description = "Task runtime on the hosts: ${COMPLETION-CANDIDATES} (default docker)")
     private TaskRuntime runtime;
 
+    @Mixin
+    private IfNotExistsOption ifNotExists = new IfNotExistsOption();
+
     private final Control control;
     private final NodeConfig nodeConfig;
 
@@ -73,7 +83,15 @@ public final class NodeCreate implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        List<SshAddress> addresses = hosts.stream().map(SshAddress::parse).toList();
+        List<SshAddress> addresses = new ArrayList<>();
+        for (SshAddress address : hosts.stream().map(SshAddress::parse).toList()) {
+            ifNotExists
+                    .existing(() -> findNode(address))
+                    .ifPresentOrElse(node -> keep(node, address, session), () -> addresses.add(address));
+        }
+        if (addresses.isEmpty()) {
+            return Outcome.done();
+        }
         String runtimeSetting = runtime == null ? "auto" : runtime.name().toLowerCase(Locale.ROOT);
         NodeProvisioner provisioner = NodeProvisioner.create(control, manager, runtimeSetting, install);
         return new ParallelRunner(SshKeys.createConnector(ssh, nodeConfig.stateDir(), session))
@@ -82,5 +100,22 @@ public final class NodeCreate implements ShellCommand {
                             host, warning -> session.err().println("Warning: " + address.host() + ": " + warning));
                     return Outcome.text(address.host() + " is node " + nodeId);
                 });
+    }
+
+    /** The label is set last, so a host whose installation failed has no such node. */
+    private Optional<Node> findNode(SshAddress address) {
+        return control.nodes().list().stream()
+                .filter(node -> address.toString()
+                        .equals(node.getSpec().getAnnotations().getLabelsMap().get(NodeProvisioner.SSH_ADDRESS_LABEL)))
+                .findFirst();
+    }
+
+    private void keep(Node node, SshAddress address, Session session) {
+        Differences.NONE
+                .addIf("--manager", manager && node.getSpec().getDesiredRole() != NodeRole.NODE_ROLE_MANAGER)
+                .addIf("its state, which is down", node.getStatus().getState() == NodeStatus.State.DOWN)
+                .warn(session, "node " + address.host(), "omit --if-not-exists to repair the host");
+        session.out().println(address.host() + " is node " + node.getId());
+        session.out().flush();
     }
 }

@@ -1,6 +1,5 @@
 package org.skep.shell.commands.config;
 
-import com.google.protobuf.ByteString;
 import java.time.InstantSource;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -16,8 +15,7 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.ConfigNames;
 import org.skep.shell.commands.content.ContentRollout;
-import org.skep.shell.commands.content.ContentSummary;
-import org.skep.shell.commands.service.Requesters;
+import org.skep.shell.commands.content.ContentType;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -58,13 +56,6 @@ public final class ConfigUpdate implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        ByteString data = ByteString.copyFrom(session.read(file, ConfigCreate.READ_LIMIT));
-        return rollout.run(
-                control,
-                clock,
-                session,
-                () -> ContentSummary.of(control.configs().get(reference)),
-                current ->
-                        control.configs().update(current.id(), current.versionNumber(), data, Requesters.of(session)));
+        return rollout.update(ContentType.configs(control), reference, file, control, clock, session);
     }
 }

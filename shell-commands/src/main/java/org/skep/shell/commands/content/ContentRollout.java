@@ -1,8 +1,11 @@
 package org.skep.shell.commands.content;
 
+import com.google.protobuf.ByteString;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
@@ -13,6 +16,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.control.ContentUpdate;
 import org.skep.shell.commands.ConflictRetry;
 import org.skep.shell.commands.progress.ServiceConvergence;
+import org.skep.shell.commands.service.Requesters;
 import org.skep.shell.commands.service.WaitOptions;
 import picocli.CommandLine.Mixin;
 
@@ -22,14 +26,38 @@ public final class ContentRollout {
     @Mixin
     private WaitOptions waitOptions = new WaitOptions();
 
-    /** Creates a new version from the current one. */
-    @FunctionalInterface
-    public interface Change {
-        ContentUpdate apply(ContentSummary current);
+    public Outcome update(
+            ContentType<?, ?> type,
+            String reference,
+            String file,
+            Control control,
+            InstantSource clock,
+            Session session)
+            throws InterruptedException {
+        ByteString data = type.read(session, file);
+        return run(control, clock, session, () -> type.get(reference), current -> type.contents()
+                .update(current.id(), current.versionNumber(), data, Requesters.of(session)));
     }
 
-    public Outcome run(
-            Control control, InstantSource clock, Session session, Supplier<ContentSummary> lookup, Change change)
+    public Outcome rollback(
+            ContentType<?, ?> type,
+            String reference,
+            RollbackVersionOption to,
+            Control control,
+            InstantSource clock,
+            Session session)
+            throws InterruptedException {
+        OptionalLong version = to.resolve(type.contents(), reference);
+        return run(control, clock, session, () -> type.get(reference), current -> type.contents()
+                .rollback(current.id(), current.versionNumber(), version, Requesters.of(session)));
+    }
+
+    private Outcome run(
+            Control control,
+            InstantSource clock,
+            Session session,
+            Supplier<ContentSummary> lookup,
+            Function<ContentSummary, ContentUpdate> change)
             throws InterruptedException {
         UpdateResult result = ConflictRetry.run(() -> {
             ContentSummary current = lookup.get();

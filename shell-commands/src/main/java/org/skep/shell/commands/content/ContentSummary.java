@@ -4,15 +4,22 @@ import java.util.Map;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Config;
 import org.skep.protocol.ContentVersion;
+import org.skep.protocol.Driver;
 import org.skep.protocol.Meta;
 import org.skep.protocol.Secret;
 
 /** The parts that secrets and configs have in common. */
-public record ContentSummary(String id, Meta meta, Annotations annotations, ContentVersion version, String driver) {
+public record ContentSummary(
+        String id, Meta meta, Annotations annotations, ContentVersion version, String driver, Driver templating) {
 
     public static ContentSummary of(Config config) {
         return new ContentSummary(
-                config.getId(), config.getMeta(), config.getSpec().getAnnotations(), config.getContentVersion(), "");
+                config.getId(),
+                config.getMeta(),
+                config.getSpec().getAnnotations(),
+                config.getContentVersion(),
+                "",
+                config.getSpec().getTemplating());
     }
 
     public static ContentSummary of(Secret secret) {
@@ -21,7 +28,8 @@ public record ContentSummary(String id, Meta meta, Annotations annotations, Cont
                 secret.getMeta(),
                 secret.getSpec().getAnnotations(),
                 secret.getContentVersion(),
-                secret.getSpec().getDriver().getName());
+                secret.getSpec().getDriver().getName(),
+                secret.getSpec().getTemplating());
     }
 
     public String name() {

@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -16,6 +17,7 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.images.SwarmImages;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,6 +36,9 @@ public final class ImageRm implements ShellCommand {
             description = "Remove an image even if an earlier revision of a service uses it")
     private boolean force;
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final SwarmImages images;
 
     @Activate
@@ -46,6 +51,12 @@ public final class ImageRm implements ShellCommand {
         return Outcome.each(references, reference -> {
             try {
                 images.remove(SwarmImageName.parse(reference), force);
+            } catch (SkepException e) {
+                // The removal looks up no other object.
+                if (ifExists.isSet() && e.code().equals(ErrorCodes.NOT_FOUND)) {
+                    return Outcome.done();
+                }
+                throw e;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw SkepException.state(ErrorCodes.INTERRUPTED, "interrupted while removing " + reference, "");

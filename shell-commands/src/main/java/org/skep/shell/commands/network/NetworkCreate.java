@@ -8,6 +8,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.Differences;
+import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -20,8 +22,10 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.IPAMConfig;
 import org.skep.protocol.IPAMOptions;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
+import org.skep.shell.commands.ObjectLookup;
 import org.skep.shell.commands.completion.NetworkDrivers;
 import org.skep.shell.commands.flag.UnsupportedFlags;
 import org.skep.shell.commands.value.DriverOptions;
@@ -104,6 +108,9 @@ public final class NetworkCreate implements ShellCommand {
             description = "Network scope; must match the driver's scope, which is the default")
     private String scope = "swarm";
 
+    @Mixin
+    private IfNotExistsOption ifNotExists = new IfNotExistsOption();
+
     private final Control control;
     private final List<ContainerNetworks> engines;
     private CommandSpec command;
@@ -144,6 +151,13 @@ public final class NetworkCreate implements ShellCommand {
         if (!subnets.isEmpty()) {
             spec.setIpam(ipam());
         }
+        Optional<Network> existing =
+                ifNotExists.existing(() -> new ObjectLookup<Network>(control.networks()::get, Names::of).find(name));
+        if (existing.isPresent()) {
+            differences(existing.get().getSpec(), spec.build())
+                    .warn(session, "network " + name, "remove the network to change it");
+            return Outcome.text(existing.get().getId());
+        }
         Network created = control.leader().call(leader -> leader.createNetwork(spec.build()));
         if (attachable && created.getSpansSwarm()) {
             // Wait for the local engine, because the next command may be a "docker run" on this network.
@@ -152,6 +166,18 @@ public final class NetworkCreate implements ShellCommand {
             }
         }
         return Outcome.text(created.getId());
+    }
+
+    private Differences differences(NetworkSpec existing, NetworkSpec requested) {
+        return options.differences(existing.getAnnotations(), existing.getDriverConfig(), driver)
+                .compare(
+                        "subnets",
+                        existing.getIpam().getConfigsList(),
+                        requested.getIpam().getConfigsList())
+                .compare("--attachable", existing.getAttachable(), requested.getAttachable())
+                .compare("--ingress", existing.getIngress(), requested.getIngress())
+                .compare("--internal", existing.getInternal(), requested.getInternal())
+                .compare("--ipv6", existing.getIpv6Enabled(), requested.getIpv6Enabled());
     }
 
     private IPAMOptions ipam() {

@@ -7,6 +7,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -14,11 +15,14 @@ import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.shell.commands.Confirmation;
+import org.skep.shell.commands.ObjectLookup;
 import org.skep.shell.commands.ObjectRemover;
 import org.skep.shell.commands.completion.NetworkNames;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -42,6 +46,9 @@ public final class NetworkRm implements ShellCommand {
             description = "Do not error if the network does not exist")
     private boolean force;
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final Control control;
 
     @Activate
@@ -51,16 +58,20 @@ public final class NetworkRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return new ObjectRemover(force).removeEach(confirmIngressRemoval(session), control.networks()::remove);
+        ObjectLookup<Network> lookup = new ObjectLookup<>(control.networks()::get, Names::of);
+        return new ObjectRemover(force)
+                .removeEach(
+                        confirmIngressRemoval(ifExists.select(references, lookup::exists), session),
+                        control.networks()::remove);
     }
 
     /** Returns the references to remove, without any ingress network whose removal the user does not confirm. */
-    private List<String> confirmIngressRemoval(Session session) throws InterruptedException {
+    private List<String> confirmIngressRemoval(List<String> selected, Session session) throws InterruptedException {
         List<Network> ingress = control.networks().list().stream()
                 .filter(network -> network.getSpec().getIngress())
                 .toList();
         List<String> confirmed = new ArrayList<>();
-        for (String reference : references) {
+        for (String reference : selected) {
             if (ingress.stream().noneMatch(network -> matches(network, reference))
                     || new Confirmation(session)
                             .confirm("Without network " + reference

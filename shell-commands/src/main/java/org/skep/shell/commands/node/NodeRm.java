@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -20,6 +21,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.shell.commands.Confirmation;
+import org.skep.shell.commands.ObjectLookup;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.feature.NodeUninstaller;
 import org.skep.shell.commands.feature.SshOptions;
@@ -57,6 +59,9 @@ public final class NodeRm implements ShellCommand {
     @Mixin
     private SshOptions ssh = new SshOptions();
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final Control control;
     private final Features features;
 
@@ -68,25 +73,35 @@ public final class NodeRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        if (wipe) {
+        List<String> selected = ifExists.select(nodes, this::exists);
+        if (wipe && !selected.isEmpty()) {
             return features.call(
                     NodeUninstaller.class,
                     "node rm --wipe",
-                    uninstaller -> force || new Confirmation(session).confirm(wipeWarning())
-                            ? uninstaller.uninstall(nodes, ssh, session)
+                    uninstaller -> force || new Confirmation(session).confirm(wipeWarning(selected))
+                            ? uninstaller.uninstall(selected, ssh, session)
                             : Outcome.done());
         }
-        return Outcome.each(nodes, node -> {
+        return Outcome.each(selected, node -> {
             control.nodes().remove(node, force);
             return Outcome.text(node);
         });
     }
 
-    private String wipeWarning() {
-        List<String> lines = new ArrayList<>(List.of("This uninstalls Skep from " + String.join(", ", nodes)
+    /** Unlike {@link ObjectLookup}, finds a host name that several nodes share, so that the removal reports it. */
+    private boolean exists(String reference) {
+        return reference.equals("self")
+                || control.nodes().list().stream()
+                        .anyMatch(node -> node.getDescription().getHostname().equals(reference)
+                                || (reference.length() >= ObjectLookup.MIN_ID_LENGTH
+                                        && node.getId().startsWith(reference)));
+    }
+
+    private String wipeWarning(List<String> selected) {
+        List<String> lines = new ArrayList<>(List.of("This uninstalls Skep from " + String.join(", ", selected)
                 + ". The volumes of the Docker Engine remain there; those of the process runtime are deleted."));
         List<Volume> volumes = control.volumes().list();
-        for (String reference : nodes) {
+        for (String reference : selected) {
             String id = control.nodes().getForRemoval(reference).getId();
             List<String> affected = Stream.concat(
                             volumes.stream()

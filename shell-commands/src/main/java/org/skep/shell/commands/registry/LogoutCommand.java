@@ -4,7 +4,10 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -12,6 +15,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code logout}: removes the swarm's credentials for a registry. */
@@ -27,6 +31,9 @@ public final class LogoutCommand implements ShellCommand {
             description = "Registry host (default: the registry for image names without a host)")
     private String server = "";
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final Control control;
 
     @Activate
@@ -37,7 +44,15 @@ public final class LogoutCommand implements ShellCommand {
     @Override
     public Outcome run(Session session) {
         RegistryName registry = RegistryName.of(server);
-        control.registries().logout(registry.key());
+        try {
+            control.registries().logout(registry.key());
+        } catch (SkepException e) {
+            // The removal looks up no other object.
+            if (ifExists.isSet() && e.code().equals(ErrorCodes.NOT_FOUND)) {
+                return Outcome.done();
+            }
+            throw e;
+        }
         return Outcome.text("Removed the login to " + registry.host().orElse("the default registry"));
     }
 }

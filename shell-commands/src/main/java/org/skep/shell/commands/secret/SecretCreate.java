@@ -1,7 +1,5 @@
 package org.skep.shell.commands.secret;
 
-import com.google.protobuf.ByteString;
-import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -14,16 +12,12 @@ import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.protocol.Annotations;
-import org.skep.protocol.SecretSpec;
-import org.skep.shell.commands.content.TemplateDriverOption;
+import org.skep.shell.commands.content.ContentCreation;
+import org.skep.shell.commands.content.ContentType;
 import org.skep.shell.commands.flag.UnsupportedFlags;
-import org.skep.shell.commands.value.KeyValue;
-import org.skep.shell.commands.value.LabelConverter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -35,11 +29,6 @@ import picocli.CommandLine.Spec;
 @StackScoped
 @Command(name = "create", description = "Create a secret from a file or STDIN")
 public final class SecretCreate implements ShellCommand {
-
-    /**
-     * One byte more than the size limit of a secret, so that the manager reports that limit instead of a read error.
-     */
-    static final int READ_LIMIT = 512_000;
 
     private static final String UNSUPPORTED_DRIVER_FLAG = "--driver -d";
     private static final String FILE_LABEL = "FILE|-";
@@ -54,15 +43,8 @@ public final class SecretCreate implements ShellCommand {
             description = "File to read, or '-' for standard input")
     private String file;
 
-    @Option(
-            names = {"-l", "--label"},
-            paramLabel = "KEY=VALUE",
-            description = "Secret labels",
-            converter = LabelConverter.class)
-    private List<KeyValue> labels = List.of();
-
     @Mixin
-    private TemplateDriverOption templateDriver = new TemplateDriverOption();
+    private ContentCreation creation = new ContentCreation();
 
     private final Control control;
     private CommandSpec command;
@@ -84,10 +66,6 @@ public final class SecretCreate implements ShellCommand {
         if (file == null) {
             throw new ParameterException(command.commandLine(), "missing: " + FILE_LABEL);
         }
-        SecretSpec.Builder spec = SecretSpec.newBuilder()
-                .setAnnotations(Annotations.newBuilder().setName(name).putAllLabels(KeyValue.toMap(labels)))
-                .setData(ByteString.copyFrom(session.read(file, READ_LIMIT)));
-        templateDriver.toDriver().ifPresent(spec::setTemplating);
-        return Outcome.text(control.secrets().create(spec.build()).getId());
+        return creation.run(ContentType.secrets(control), name, file, session);
     }
 }

@@ -6,6 +6,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -14,7 +15,9 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.SecretNames;
+import org.skep.shell.commands.content.ContentType;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code secret rm}: removes secrets that no service uses. */
@@ -32,6 +35,9 @@ public final class SecretRm implements ShellCommand {
             completionCandidates = SecretNames.class)
     private List<String> references;
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final Control control;
 
     @Activate
@@ -41,9 +47,6 @@ public final class SecretRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        return Outcome.each(references, reference -> {
-            control.secrets().remove(reference);
-            return Outcome.text(reference);
-        });
+        return ContentType.secrets(control).remove(references, ifExists);
     }
 }

@@ -1,7 +1,6 @@
 package org.skep.shell.commands.secret;
 
 import java.time.InstantSource;
-import java.util.OptionalLong;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -16,9 +15,8 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.SecretNames;
 import org.skep.shell.commands.content.ContentRollout;
-import org.skep.shell.commands.content.ContentSummary;
+import org.skep.shell.commands.content.ContentType;
 import org.skep.shell.commands.content.RollbackVersionOption;
-import org.skep.shell.commands.service.Requesters;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -55,13 +53,6 @@ public final class SecretRollback implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        OptionalLong targetVersion = versionOption.resolve(control.secrets(), reference);
-        return rollout.run(
-                control,
-                clock,
-                session,
-                () -> ContentSummary.of(control.secrets().get(reference)),
-                current -> control.secrets()
-                        .rollback(current.id(), current.versionNumber(), targetVersion, Requesters.of(session)));
+        return rollout.rollback(ContentType.secrets(control), reference, versionOption, control, clock, session);
     }
 }

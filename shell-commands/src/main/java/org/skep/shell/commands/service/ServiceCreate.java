@@ -2,11 +2,13 @@ package org.skep.shell.commands.service;
 
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
@@ -19,10 +21,12 @@ import org.skep.control.plugin.ServiceOptions;
 import org.skep.control.status.Goal;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ImageName;
+import org.skep.protocol.Names;
 import org.skep.protocol.ReplicatedService;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
+import org.skep.shell.commands.ObjectLookup;
 import org.skep.shell.commands.completion.ConfigNames;
 import org.skep.shell.commands.completion.NetworkNames;
 import org.skep.shell.commands.completion.SecretNames;
@@ -60,6 +64,9 @@ public final class ServiceCreate implements ShellCommand, DynamicFlags {
 
     @Mixin
     private WaitOptions waitOptions = new WaitOptions();
+
+    @Mixin
+    private IfNotExistsOption ifNotExists = new IfNotExistsOption();
 
     private final Control control;
     private final ServiceOptions serviceOptions;
@@ -102,6 +109,17 @@ public final class ServiceCreate implements ShellCommand, DynamicFlags {
         ServiceFields.checkCreate(flags, pluginFlags.impliesJob(flags));
         ServiceDraft draft = new ServiceDraft(initialSpec(), new SessionFlagContext(session, control));
         pluginFlags.applyWithBuiltInFlags(flags, draft);
+        String name = draft.build().getAnnotations().getName();
+        if (ifNotExists.isSet() && name.isEmpty()) {
+            throw flags.usageError("--if-not-exists requires --name");
+        }
+        Optional<Service> existing =
+                ifNotExists.existing(() -> new ObjectLookup<Service>(control.services()::get, Names::of).find(name));
+        if (existing.isPresent()) {
+            ServiceDifferences.between(existing.get().getSpec(), draft.build())
+                    .warn(session, "service " + name, "see \"service update\"");
+            return Outcome.text(existing.get().getId());
+        }
         ServiceSpec spec = draft.resolvesImage()
                 ? new DigestResolver(control.images(), session).pin(draft.build())
                 : draft.build();

@@ -6,6 +6,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -13,8 +14,12 @@ import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Names;
+import org.skep.protocol.Service;
+import org.skep.shell.commands.ObjectLookup;
 import org.skep.shell.commands.completion.ServiceNames;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code service rm}: removes services and their tasks. */
@@ -32,6 +37,9 @@ public final class ServiceRm implements ShellCommand {
             completionCandidates = ServiceNames.class)
     private List<String> services;
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final Control control;
 
     @Activate
@@ -41,7 +49,8 @@ public final class ServiceRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        return Outcome.each(services, service -> {
+        ObjectLookup<Service> lookup = new ObjectLookup<>(control.services()::get, Names::of);
+        return Outcome.each(ifExists.select(services, lookup::exists), service -> {
             control.services().remove(service);
             return Outcome.text(service);
         });

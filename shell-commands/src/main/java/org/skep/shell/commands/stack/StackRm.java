@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -27,6 +28,7 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.progress.ServiceWaiter;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -49,6 +51,9 @@ public final class StackRm implements ShellCommand {
             names = {"-d", "--detach"},
             description = "Exit immediately instead of waiting for the tasks to stop")
     private boolean detach;
+
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
 
     @Reference(policy = ReferencePolicy.DYNAMIC)
     private final List<StackSource> sources = new CopyOnWriteArrayList<>();
@@ -75,7 +80,7 @@ public final class StackRm implements ShellCommand {
             List<StackChange> changes = control.leader()
                     .list(leader -> leader.removeStack(LeaderStub.reference(stack)), StackChangeList::getChangesList);
             removed.addAll(changes);
-            if (changes.isEmpty() && !hadSource) {
+            if (changes.isEmpty() && !hadSource && !ifExists.isSet()) {
                 session.err().println("Nothing found in stack: " + stack);
                 session.err().flush();
             }

@@ -1,5 +1,6 @@
 package org.skep.shell.commands.swarm;
 
+import org.skep.api.command.Differences;
 import org.skep.protocol.ClusterSpec;
 import org.skep.shell.commands.flag.UnsupportedFlags;
 import org.skep.shell.commands.value.DurationConverter;
@@ -89,6 +90,20 @@ public final class ClusterFlags {
                 || maxSnapshots != null
                 || snapshotInterval != null
                 || taskHistoryLimit != null;
+    }
+
+    /** Compares the flags that are set with an existing swarm. */
+    Differences differences(ClusterSpec existing) {
+        ClusterSpec.Builder requested = existing.toBuilder();
+        apply(requested);
+        return Differences.NONE
+                .compare("--autolock", existing.getEncryptionConfig(), requested.getEncryptionConfig())
+                .compare("--restrict-operators", existing.getRestrictOperators(), requested.getRestrictOperators())
+                .compare("--encrypt-ingress", existing.getEncryptIngress(), requested.getEncryptIngress())
+                .compare("--cert-expiry", existing.getCaConfig(), requested.getCaConfig())
+                .compare("--dispatcher-heartbeat", existing.getDispatcher(), requested.getDispatcher())
+                .compare("--snapshot-interval", existing.getRaft(), requested.getRaft())
+                .compare("--task-history-limit", existing.getOrchestration(), requested.getOrchestration());
     }
 
     /** Applies the flags that are set. */

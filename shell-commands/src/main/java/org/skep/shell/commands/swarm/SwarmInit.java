@@ -7,13 +7,17 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.Differences;
+import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.node.Endpoint;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Cluster;
 import org.skep.protocol.ClusterSpec;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.node.NodeAvailability;
@@ -38,6 +42,7 @@ import picocli.CommandLine.Spec;
 public final class SwarmInit implements ShellCommand {
 
     private static final int DEFAULT_MASK_LENGTH = 24;
+    private static final int DEFAULT_DATA_PATH_PORT = 4789;
 
     /**
      * The same limit as in Docker's swarm mode. A smaller subnet would have too few addresses for hosts, services and
@@ -84,6 +89,9 @@ public final class SwarmInit implements ShellCommand {
             description = "Recover from a loss of quorum: keep the current state, with this node as the only manager")
     private boolean forceNewCluster;
 
+    @Mixin
+    private IfNotExistsOption ifNotExists = new IfNotExistsOption();
+
     private final Swarm swarm;
     private final Control control;
     private CommandSpec command;
@@ -102,13 +110,73 @@ public final class SwarmInit implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         clusterFlags.check();
+        if (ifNotExists.isSet() && forceNewCluster) {
+            throw usageError("--if-not-exists cannot be combined with --force-new-cluster");
+        }
+        Swarm.Status status = swarm.membership();
+        if (ifNotExists.isSet() && status.state() == Swarm.State.ACTIVE) {
+            differences(status).warn(session, "the swarm", "see \"info\" and \"swarm update\"");
+            return Outcome.text("This node (" + status.nodeId() + ") is already part of a swarm.");
+        }
         String nodeId = forceNewCluster ? recover(session) : create();
         return new Outcome.Text(JoinInstructions.forFirstManager(
                 "Swarm initialized: current node (" + nodeId + ") is now a manager.", control));
     }
 
+    /** Compares only the flags that are set, because a script may change other settings later. */
+    private Differences differences(Swarm.Status status) {
+        if (!status.manager()) {
+            return new Differences(List.of("the role of this node, which is a worker"));
+        }
+        Cluster cluster = control.clusters().get();
+        return clusterFlags
+                .differences(cluster.getSpec())
+                .addIf(
+                        "--advertise-addr",
+                        addresses
+                                .addresses()
+                                .advertise()
+                                .filter(address -> advertisesOther(status, address))
+                                .isPresent())
+                .addIf(
+                        "--availability",
+                        availability != null
+                                && availability.toSpec()
+                                        != control.nodes()
+                                                .get(status.nodeId())
+                                                .getSpec()
+                                                .getAvailability())
+                .addIf(
+                        "--data-path-port",
+                        dataPathPort != 0
+                                && dataPathPort != orDefault(cluster.getVXLANUDPPort(), DEFAULT_DATA_PATH_PORT))
+                .addIf(
+                        "--default-addr-pool",
+                        !pools.isEmpty()
+                                && !pools.stream()
+                                        .map(AddressPool::text)
+                                        .toList()
+                                        .equals(cluster.getDefaultAddressPoolList()))
+                .addIf(
+                        "--default-addr-pool-mask-length",
+                        maskLength != 0 && maskLength != orDefault(cluster.getSubnetSize(), DEFAULT_MASK_LENGTH));
+    }
+
+    /** The name of an interface cannot be compared, because the node stores only the address. */
+    private static boolean advertisesOther(Swarm.Status status, String requested) {
+        return requested.matches("[0-9.]+(:[0-9]+)?")
+                && status.advertise()
+                        .map(Endpoint::toString)
+                        .filter(address -> address.equals(requested) || address.startsWith(requested + ":"))
+                        .isEmpty();
+    }
+
+    private static int orDefault(int value, int defaultValue) {
+        return value == 0 ? defaultValue : value;
+    }
+
     private String create() throws InterruptedException {
-        int subnetMaskLength = maskLength == 0 ? DEFAULT_MASK_LENGTH : maskLength;
+        int subnetMaskLength = orDefault(maskLength, DEFAULT_MASK_LENGTH);
         for (int i = 0; i < pools.size(); i++) {
             AddressPool pool = pools.get(i);
             if (pool.range().prefix() > subnetMaskLength) {

@@ -1,18 +1,23 @@
 package org.skep.shell.commands.user;
 
 import java.util.List;
+import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.Differences;
+import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.shell.users.User;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -48,6 +53,9 @@ public final class UserAdd implements ShellCommand {
     @Parameters(paramLabel = "NAME", description = "User name")
     private String name;
 
+    @Mixin
+    private IfNotExistsOption ifNotExists = new IfNotExistsOption();
+
     private final UserManagement users;
 
     @Activate
@@ -61,7 +69,21 @@ public final class UserAdd implements ShellCommand {
         List<PublicKeyLine> keyLines = keys.stream()
                 .flatMap(key -> PublicKeyLine.read(List.of(key), session).stream())
                 .toList();
-        users.add(name, role, stacks, keyLines, local, session);
+        ifNotExists
+                .existing(() -> users.find(name, false))
+                .ifPresentOrElse(
+                        user -> differences(user, keyLines)
+                                .warn(session, "user " + name, "see \"user update\" and \"user key add\""),
+                        () -> users.add(name, role, stacks, keyLines, local, session));
         return Outcome.text(name);
+    }
+
+    /** Further keys are no difference, because a script may add them later. */
+    private Differences differences(User user, List<PublicKeyLine> keyLines) {
+        return Differences.NONE
+                .compare("--role", user.role(), role)
+                .compare("--stack", Set.copyOf(user.scope().patterns()), Set.copyOf(stacks))
+                .addIf("--key", !keyLines.stream().allMatch(line -> users.hasKey(name, line.parse())))
+                .addIf("--local", local && users.find(name, true).isEmpty());
     }
 }

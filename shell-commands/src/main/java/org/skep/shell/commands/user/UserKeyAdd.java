@@ -1,17 +1,20 @@
 package org.skep.shell.commands.user;
 
 import java.util.List;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code user key add NAME KEY}. */
@@ -31,6 +34,9 @@ public final class UserKeyAdd implements ShellCommand {
             description = "Public key, or a file with one key per line")
     private List<String> keyArguments;
 
+    @Mixin
+    private IfNotExistsOption ifNotExists = new IfNotExistsOption();
+
     private final UserManagement users;
 
     @Activate
@@ -42,6 +48,9 @@ public final class UserKeyAdd implements ShellCommand {
     public Outcome run(Session session) {
         return Outcome.each(
                 PublicKeyLine.read(keyArguments, session),
-                line -> Outcome.text(users.addKey(name, line, session).fingerprint()));
+                line -> Outcome.text(ifNotExists
+                        .existing(() -> Optional.of(line.parse()).filter(key -> users.hasKey(name, key)))
+                        .orElseGet(() -> users.addKey(name, line, session))
+                        .fingerprint()));
     }
 }

@@ -5,13 +5,17 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.shell.users.UserKey;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code user key rm NAME FINGERPRINT...}. */
@@ -31,6 +35,9 @@ public final class UserKeyRm implements ShellCommand {
             description = "Fingerprint as listed by 'user key ls', or the key's comment")
     private List<String> keys;
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final UserManagement users;
 
     @Activate
@@ -40,9 +47,22 @@ public final class UserKeyRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        return Outcome.each(keys, key -> {
+        return Outcome.each(ifExists.select(keys, this::exists), key -> {
             users.removeKey(name, key, session);
             return Outcome.text(key);
         });
+    }
+
+    /** An unknown user is an error, because a mistyped name would leave the key valid. */
+    private boolean exists(String key) {
+        try {
+            UserKey.select(users.keys(name), key, name);
+            return true;
+        } catch (SkepException e) {
+            if (e.code().equals("KEY_UNKNOWN")) {
+                return false;
+            }
+            throw e;
+        }
     }
 }

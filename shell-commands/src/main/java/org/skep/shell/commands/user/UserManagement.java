@@ -53,7 +53,7 @@ public final class UserManagement {
     void add(
             String name, Role role, List<String> stacks, List<PublicKeyLine> keys, boolean localOnly, Session session) {
         List<UserKey> parsed = keys.stream().map(PublicKeyLine::parse).toList();
-        if (allUsers.list().stream().anyMatch(user -> user.name().equals(name))) {
+        if (!named(name).isEmpty()) {
             throw UserRules.exists(name);
         }
         if (localOnly || swarm.membership().state() == Swarm.State.INACTIVE) {
@@ -187,13 +187,24 @@ public final class UserManagement {
 
     /** Returns the one or two users with this name. The local user comes first. */
     private List<User> findByName(String name) {
-        List<User> users = allUsers.list().stream()
-                .filter(user -> user.name().equals(name))
-                .toList();
+        List<User> users = named(name);
         if (users.isEmpty()) {
             throw UserRules.unknown(name);
         }
         return users;
+    }
+
+    private List<User> named(String name) {
+        return allUsers.list().stream().filter(user -> user.name().equals(name)).toList();
+    }
+
+    /** Returns the user that a command with or without {@code --local} addresses. */
+    Optional<User> find(String name, boolean localOnly) {
+        return named(name).stream().filter(user -> user.local() || !localOnly).reduce((local, ofSwarm) -> ofSwarm);
+    }
+
+    boolean hasKey(String name, UserKey key) {
+        return keys(name).stream().anyMatch(stored -> stored.fingerprint().equals(key.fingerprint()));
     }
 
     /** Returns the swarm user if there is one, and otherwise the local user. */

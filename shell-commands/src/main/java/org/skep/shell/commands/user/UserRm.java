@@ -6,12 +6,14 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -28,6 +30,9 @@ public final class UserRm implements ShellCommand {
     @Parameters(arity = "1..*", paramLabel = "NAME", description = "User names", completionCandidates = UserNames.class)
     private List<String> names;
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final UserManagement users;
 
     @Activate
@@ -37,9 +42,10 @@ public final class UserRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        return Outcome.each(names, name -> {
-            users.remove(name, local, session);
-            return Outcome.text(name);
-        });
+        return Outcome.each(
+                ifExists.select(names, name -> users.find(name, local).isPresent()), name -> {
+                    users.remove(name, local, session);
+                    return Outcome.text(name);
+                });
     }
 }

@@ -1,6 +1,7 @@
 package org.skep.shell.commands.value;
 
 import java.util.List;
+import org.skep.api.command.Differences;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
 import picocli.CommandLine.Option;
@@ -30,5 +31,13 @@ public final class DriverOptions {
                 .setName(name)
                 .putAllLabels(KeyValue.toMap(labels))
                 .build();
+    }
+
+    /** Compares an existing object with these flags. */
+    public Differences differences(Annotations existing, Driver existingDriver, String driver) {
+        return Differences.NONE
+                .compare("--driver", existingDriver.getName(), driver)
+                .compare("--opt", existingDriver.getOptionsMap(), driver(driver).getOptionsMap())
+                .compare("--label", existing.getLabelsMap(), annotations("").getLabelsMap());
     }
 }

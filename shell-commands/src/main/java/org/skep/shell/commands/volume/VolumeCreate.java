@@ -1,19 +1,23 @@
 package org.skep.shell.commands.volume;
 
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.shell.commands.ObjectLookup;
 import org.skep.shell.commands.completion.VolumeDrivers;
 import org.skep.shell.commands.flag.UnsupportedFlags;
 import org.skep.shell.commands.value.DriverOptions;
@@ -69,6 +73,9 @@ public final class VolumeCreate implements ShellCommand {
             description = RelocateConverter.DESCRIPTION + " (default copy)")
     private RelocatePolicy relocate = RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED;
 
+    @Mixin
+    private IfNotExistsOption ifNotExists = new IfNotExistsOption();
+
     private final Control control;
     private CommandSpec command;
 
@@ -91,9 +98,24 @@ public final class VolumeCreate implements ShellCommand {
                     command.commandLine(),
                     "conflicting volume names " + legacyName + " and " + name + ": specify only one");
         }
+        String volumeName = name.isEmpty() ? legacyName : name;
+        if (ifNotExists.isSet() && volumeName.isEmpty()) {
+            throw new ParameterException(command.commandLine(), "--if-not-exists requires the name of the volume");
+        }
+        Optional<Volume> existing = ifNotExists.existing(
+                () -> new ObjectLookup<Volume>(control.volumes()::get, Names::of).find(volumeName));
+        if (existing.isPresent()) {
+            VolumeSpec spec = existing.get().getSpec();
+            options.differences(spec.getAnnotations(), spec.getDriver(), driver)
+                    .addIf(
+                            "--relocate",
+                            relocate != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED && relocate != spec.getRelocate())
+                    .warn(session, "volume " + volumeName, "see \"volume inspect " + volumeName + "\"");
+            return Outcome.text(volumeName);
+        }
         Volume volume = control.leader()
                 .call(leader -> leader.createVolume(VolumeSpec.newBuilder()
-                        .setAnnotations(options.annotations(name.isEmpty() ? legacyName : name))
+                        .setAnnotations(options.annotations(volumeName))
                         .setDriver(options.driver(driver))
                         .setRelocate(relocate)
                         .build()));

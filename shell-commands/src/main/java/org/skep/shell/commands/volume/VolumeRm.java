@@ -10,6 +10,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -24,6 +25,7 @@ import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.ObjectRemover;
 import org.skep.shell.commands.completion.VolumeNames;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -51,6 +53,9 @@ public final class VolumeRm implements ShellCommand {
             description = "Do not prompt for confirmation, and do not error if the volume does not exist")
     private boolean force;
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final Control control;
 
     @Activate
@@ -60,12 +65,14 @@ public final class VolumeRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
+        List<String> selected =
+                ifExists.select(references, reference -> find(reference).isPresent());
         // Only the prompt names the engines' own volumes, so --force keeps them.
         List<Volume> listed = force
                 ? List.of()
                 : new VolumeCopies(control)
                         .find(
-                                references.stream()
+                                selected.stream()
                                         .flatMap(reference -> find(reference).stream())
                                         .distinct()
                                         .toList(),
@@ -76,7 +83,7 @@ public final class VolumeRm implements ShellCommand {
         VolumeRemover remover = new VolumeRemover(control, session);
         return new ObjectRemover(force)
                 .removeEach(
-                        references,
+                        selected,
                         reference -> remover.remove(
                                 force ? VolumeRemover.allCopies(reference) : confirmed(reference, listed)));
     }

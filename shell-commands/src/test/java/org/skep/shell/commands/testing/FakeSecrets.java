@@ -1,7 +1,9 @@
 package org.skep.shell.commands.testing;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.skep.api.SkepException;
 import org.skep.protocol.Secret;
 import org.skep.protocol.SecretSpec;
@@ -36,6 +38,14 @@ public final class FakeSecrets extends FakeVersions<Secret, SecretSpec> {
                 .build();
         all.add(secret);
         return secret;
+    }
+
+    @Override
+    public void relabel(String id, long version, Map<String, String> labels, ByteString data) {
+        if (!data.isEmpty() && !data.equals(get(id).getSpec().getData())) {
+            throw SkepException.user("CONTENT_DIFFERS", "different content", "");
+        }
+        super.relabel(id, version, labels, data);
     }
 
     @Override

@@ -77,6 +77,26 @@ class UserCommandsTest {
     }
 
     @Test
+    void repeatsAdditionsAndRemovals() {
+        run(new UserAdd(management(null)), "--if-not-exists", "anna");
+        String fingerprint = run(new UserKeyAdd(management(null)), "--if-not-exists", "anna", "key.pub");
+        assertThat(run(new UserKeyAdd(management(null)), "--if-not-exists", "anna", "key.pub"))
+                .isEqualTo(fingerprint);
+
+        FakeSession session = new FakeSession();
+        CommandRunner.run(new UserAdd(management(null)), session, "--if-not-exists", "--role", "admin", "anna");
+        assertThat(session.stderr()).contains("differs in: --role (");
+        assertThat(users.role("anna")).contains(Role.VIEWER);
+
+        assertThat(run(new UserKeyRm(management(null)), "--if-exists", "anna", "other", fingerprint))
+                .isEqualTo(fingerprint);
+        assertThat(run(new UserRm(management(null)), "--if-exists", "bob", "anna"))
+                .isEqualTo("anna");
+        assertThatThrownBy(() -> run(new UserKeyRm(management(null)), "--if-exists", "anna", fingerprint))
+                .hasMessage("there is no user 'anna'");
+    }
+
+    @Test
     void addsAndRemovesUserWithKey() {
         assertThat(run(new UserAdd(management(null)), "anna", "--role", "operator", "--key", key))
                 .isEqualTo("anna");

@@ -9,6 +9,7 @@ import org.skep.alerts.state.Silence;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
@@ -18,6 +19,7 @@ import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code alert unsilence}. */
@@ -34,6 +36,9 @@ public final class AlertUnsilence implements ShellCommand {
             completionCandidates = SilencePatterns.class)
     private List<String> patterns;
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final Swarm swarm;
 
     @Activate
@@ -43,7 +48,7 @@ public final class AlertUnsilence implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return EachName.update(swarm, patterns, AlertUnsilence::remove);
+        return EachName.remove(swarm, Silence.TYPE, patterns, ifExists, AlertUnsilence::remove);
     }
 
     private static void remove(SwarmTransaction tx, String pattern) {

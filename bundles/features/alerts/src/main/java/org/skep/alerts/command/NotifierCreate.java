@@ -13,6 +13,8 @@ import org.skep.alerts.text.Texts;
 import org.skep.api.SkepException;
 import org.skep.api.alert.NotificationChannel;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.Differences;
+import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
@@ -23,6 +25,7 @@ import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -71,6 +74,9 @@ public final class NotifierCreate implements ShellCommand {
     @Option(names = "--releases", description = "Also send a message for each successful release of a stack")
     private boolean releases;
 
+    @Mixin
+    private IfNotExistsOption ifNotExists = new IfNotExistsOption();
+
     private final Swarm swarm;
     private final Channels channels;
 
@@ -100,7 +106,20 @@ public final class NotifierCreate implements ShellCommand {
                 Optional.ofNullable(stack),
                 Optional.empty(),
                 releases ? Optional.of(swarm.now()) : Optional.empty());
-        swarm.update(tx -> create(tx, notifier));
+        Optional<Notifier> kept = swarm.compute(tx -> {
+            Optional<Notifier> existing = ifNotExists.existing(() -> tx.get(Notifier.TYPE, name));
+            if (existing.isEmpty()) {
+                create(tx, notifier);
+            }
+            return existing;
+        });
+        kept.ifPresent(existing -> Differences.NONE
+                .compare("--type", existing.type(), type)
+                .compare("--url", existing.url(), secretUrl)
+                .compare("--key", existing.key(), secretKey)
+                .compare("--stack", existing.stack(), notifier.stack())
+                .compare("--releases", existing.releasesSince().isPresent(), releases)
+                .warn(session, "notifier " + name, "see \"notifier update\""));
         return Outcome.text(name);
     }
 

@@ -7,6 +7,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.alerts.state.Notifier;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
@@ -16,6 +17,7 @@ import org.skep.api.swarm.RestoreOptOut;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code notifier rm}. */
@@ -32,6 +34,9 @@ public final class NotifierRm implements ShellCommand {
             completionCandidates = NotifierNames.class)
     private List<String> names;
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final Swarm swarm;
 
     @Activate
@@ -41,7 +46,7 @@ public final class NotifierRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return EachName.update(swarm, names, NotifierRm::remove);
+        return EachName.remove(swarm, Notifier.TYPE, names, ifExists, NotifierRm::remove);
     }
 
     private static void remove(SwarmTransaction tx, String name) {

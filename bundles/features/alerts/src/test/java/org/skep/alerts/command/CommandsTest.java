@@ -3,9 +3,12 @@ package org.skep.alerts.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,6 +51,7 @@ class CommandsTest {
     private final Receiver receiver = new Receiver();
     private final Channels channels = new Channels();
     private final List<String> input = new ArrayList<>();
+    private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
 
     @BeforeEach
     void addChannel() {
@@ -84,6 +88,7 @@ class CommandsTest {
     private Object handleSessionCall(Method method) {
         return switch (method.getName()) {
             case "user" -> "ann";
+            case "err" -> new PrintStream(errors, true, StandardCharsets.UTF_8);
             case "secret" -> input.remove(0);
             default -> throw new UnsupportedOperationException(method.getName());
         };
@@ -126,6 +131,29 @@ class CommandsTest {
         Outcome removed = run(new NotifierRm(swarm.swarm()), "missing", "ops");
         assertThat(errorCodes(removed)).containsExactly(ErrorCodes.NOT_FOUND);
         assertThat(list(new NotifierLs(swarm.swarm()))).isEmpty();
+    }
+
+    @Test
+    void repeatsCreationAndRemoval() throws Exception {
+        for (String topic : List.of("first", "first", "second")) {
+            run(
+                    new NotifierCreate(swarm.swarm(), channels),
+                    "--if-not-exists",
+                    "ops",
+                    "--type=ntfy",
+                    "--url=https://ntfy.test/" + topic);
+        }
+        assertThat(errors.toString(StandardCharsets.UTF_8))
+                .hasLineCount(1)
+                .contains("differs in: --url (")
+                .doesNotContain("first", "second");
+        assertThat(Notifier.named(swarm.view(), "ops").url().reveal()).endsWith("first");
+
+        assertThat(errorCodes(run(new NotifierRm(swarm.swarm()), "--if-exists", "missing", "ops")))
+                .isEmpty();
+        assertThat(list(new NotifierLs(swarm.swarm()))).isEmpty();
+        assertThat(errorCodes(run(new AlertUnsilence(swarm.swarm()), "--if-exists", "a/b")))
+                .isEmpty();
     }
 
     @Test

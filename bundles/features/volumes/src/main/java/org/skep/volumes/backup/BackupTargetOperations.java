@@ -1,5 +1,6 @@
 package org.skep.volumes.backup;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
@@ -25,9 +26,11 @@ import org.skep.protocol.SecretSpec;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.protocol.volume.BackupTarget;
+import org.skep.protocol.volume.BackupTargetChanges;
 import org.skep.protocol.volume.BackupTargetList;
 import org.skep.protocol.volume.CreateBackupTargetRequest;
 import org.skep.protocol.volume.StoredBackupTarget;
+import org.skep.protocol.volume.UpdateBackupTargetRequest;
 import org.skep.store.Kind;
 import org.skep.store.View;
 import org.skep.volumes.restic.TargetPassword;
@@ -49,6 +52,7 @@ public record BackupTargetOperations(ManagerStore store) implements ControlMetho
                 .addAllTargets(part)
                 .build());
         api.addAction(ControlGrpc.getCreateBackupTargetMethod(), this::create);
+        api.addUnary(ControlGrpc.getUpdateBackupTargetMethod(), this::update);
         api.addAction(ControlGrpc.getRemoveBackupTargetMethod(), call -> remove(call.getName(), call.getForce()));
     }
 
@@ -73,28 +77,69 @@ public record BackupTargetOperations(ManagerStore store) implements ControlMetho
             if (tx.secrets().named(secretName).isPresent()) {
                 throw ControlErrors.nameConflict("backup target", target.getName());
             }
-            StoredBackupTarget stored = StoredBackupTarget.newBuilder()
+            StoredBackupTarget.Builder stored = StoredBackupTarget.newBuilder()
                     .setTarget(target)
-                    .setPassword(TargetPassword.of(
-                            read(tx, request.getPasswordSecret()), "secret " + request.getPasswordSecret()))
-                    .putAllVariables(
-                            request.getEnvSecret().isEmpty()
-                                    ? Map.of()
-                                    : TargetSyntax.variables(
-                                            read(tx, request.getEnvSecret()), "secret " + request.getEnvSecret()))
-                    .build();
-            if (stored.getSerializedSize() > MAX_TARGET_BYTES) {
-                throw invalid("the backup target and its secrets exceed " + MAX_TARGET_BYTES + " bytes", "");
+                    .setPassword(password(tx, request.getPasswordSecret()));
+            if (!request.getEnvSecret().isEmpty()) {
+                stored.putAllVariables(variables(tx, request.getEnvSecret()));
             }
             tx.create(Secret.newBuilder()
                     .setId(Ids.random())
                     .setInternal(true)
                     .setSpec(SecretSpec.newBuilder()
                             .setAnnotations(Annotations.newBuilder().setName(secretName))
-                            .setData(stored.toByteString()))
+                            .setData(encode(stored.build())))
                     .build());
             return null;
         });
+    }
+
+    BackupTargetChanges update(UpdateBackupTargetRequest request) {
+        store.requireLeader();
+        return store.update(tx -> {
+            BackupTargets targets = new BackupTargets(tx);
+            StoredBackupTarget before = targets.get(request.getName());
+            StoredBackupTarget.Builder changed = before.toBuilder();
+            if (!request.getPasswordSecret().isEmpty()) {
+                changed.setPassword(password(tx, request.getPasswordSecret()));
+            }
+            if (!request.getEnvSecret().isEmpty()) {
+                changed.clearVariables().putAllVariables(variables(tx, request.getEnvSecret()));
+            }
+            request.getOptionsMap().forEach((key, value) -> {
+                if (value.isEmpty()) {
+                    changed.getTargetBuilder().removeOptions(key);
+                } else {
+                    changed.getTargetBuilder().putOptions(key, value);
+                }
+            });
+            StoredBackupTarget after = changed.build();
+            TargetSyntax.validate(after.getTarget());
+            if (!request.getDryRun() && !after.equals(before)) {
+                Secret.Builder secret = targets.secret(request.getName()).toBuilder();
+                secret.getSpecBuilder().setData(encode(after));
+                tx.update(secret.build());
+            }
+            return BackupTargetChanges.newBuilder()
+                    .setPassword(!after.getPassword().equals(before.getPassword()))
+                    .setVariables(!after.getVariablesMap().equals(before.getVariablesMap()))
+                    .build();
+        });
+    }
+
+    private static ByteString encode(StoredBackupTarget target) {
+        if (target.getSerializedSize() > MAX_TARGET_BYTES) {
+            throw invalid("the backup target and its secrets exceed " + MAX_TARGET_BYTES + " bytes", "");
+        }
+        return target.toByteString();
+    }
+
+    private static String password(View view, String secret) {
+        return TargetPassword.of(read(view, secret), "secret " + secret);
+    }
+
+    private static Map<String, String> variables(View view, String secret) {
+        return TargetSyntax.variables(read(view, secret), "secret " + secret);
     }
 
     public void remove(String name, boolean force) {

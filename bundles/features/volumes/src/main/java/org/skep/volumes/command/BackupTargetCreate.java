@@ -2,22 +2,30 @@ package org.skep.volumes.command;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.Differences;
+import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.volume.BackupTarget;
+import org.skep.protocol.volume.BackupTargetChanges;
+import org.skep.protocol.volume.BackupTargetList;
 import org.skep.protocol.volume.CreateBackupTargetRequest;
+import org.skep.protocol.volume.UpdateBackupTargetRequest;
 import org.skep.shell.commands.completion.SecretNames;
 import org.skep.volumes.restic.TargetSyntax;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -64,6 +72,9 @@ public final class BackupTargetCreate implements ShellCommand {
             description = "Extended option of restic, such as s3.region=eu-west-1")
     private List<String> options = new ArrayList<>();
 
+    @Mixin
+    private IfNotExistsOption ifNotExists = new IfNotExistsOption();
+
     private final Control control;
 
     @Activate
@@ -77,6 +88,12 @@ public final class BackupTargetCreate implements ShellCommand {
                 .setName(name)
                 .setRepository(repository)
                 .putAllOptions(TargetSyntax.options(options));
+        Optional<BackupTarget> existing = ifNotExists.existing(() -> find(control, name));
+        if (existing.isPresent()) {
+            differences(existing.get(), target.build())
+                    .warn(session, "backup target " + name, "see \"backup-target update\"");
+            return Outcome.text(name);
+        }
         control.leader()
                 .call(leader -> leader.createBackupTarget(CreateBackupTargetRequest.newBuilder()
                         .setTarget(target)
@@ -84,5 +101,34 @@ public final class BackupTargetCreate implements ShellCommand {
                         .setEnvSecret(envSecret)
                         .build()));
         return Outcome.text(name);
+    }
+
+    static Optional<BackupTarget> find(Control control, String name) {
+        return control
+                .leader()
+                .list(
+                        leader -> leader.listBackupTargets(ListRequest.getDefaultInstance()),
+                        BackupTargetList::getTargetsList)
+                .stream()
+                .filter(target -> target.getName().equals(name))
+                .findFirst();
+    }
+
+    private Differences differences(BackupTarget existing, BackupTarget requested) {
+        // Only the leader can compare the credentials.
+        BackupTargetChanges credentials = control.leader()
+                .call(leader -> leader.updateBackupTarget(UpdateBackupTargetRequest.newBuilder()
+                        .setName(name)
+                        .setPasswordSecret(passwordSecret)
+                        .setEnvSecret(envSecret)
+                        .setDryRun(true)
+                        .build()));
+        return Differences.NONE
+                .compare("--repository", existing.getRepository(), requested.getRepository())
+                .compare("--opt", existing.getOptionsMap(), requested.getOptionsMap())
+                .addIf("--password-secret", credentials.getPassword())
+                .addIf(
+                        "--env-secret",
+                        envSecret.isEmpty() ? existing.getVariableNamesCount() > 0 : credentials.getVariables());
     }
 }

@@ -6,6 +6,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -16,6 +17,7 @@ import org.skep.protocol.volume.RemoveBackupTargetRequest;
 import org.skep.shell.commands.ObjectRemover;
 import org.skep.shell.commands.completion.BackupTargetNames;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,6 +45,9 @@ public final class BackupTargetRm implements ShellCommand {
             description = "Remove the target even if volumes or schedules use it")
     private boolean force;
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final Control control;
 
     @Activate
@@ -52,7 +57,9 @@ public final class BackupTargetRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        return new ObjectRemover(force).removeEach(names, name -> control.leader()
+        List<String> selected = ifExists.select(
+                names, name -> BackupTargetCreate.find(control, name).isPresent());
+        return new ObjectRemover(force).removeEach(selected, name -> control.leader()
                 .call(leader -> leader.removeBackupTarget(RemoveBackupTargetRequest.newBuilder()
                         .setName(name)
                         .setForce(force)

@@ -54,12 +54,14 @@ import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.BackupTarget;
+import org.skep.protocol.volume.BackupTargetChanges;
 import org.skep.protocol.volume.CreateBackupTargetRequest;
 import org.skep.protocol.volume.SnapshotDeletion;
 import org.skep.protocol.volume.SnapshotRetention;
 import org.skep.protocol.volume.SnapshotSelection;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.SwarmRestoreMode;
+import org.skep.protocol.volume.UpdateBackupTargetRequest;
 import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRequest;
 import org.skep.protocol.volume.VolumeBackupRun;
@@ -166,6 +168,26 @@ class VolumeBackupsTest {
     @AfterEach
     void stopLeader() throws InterruptedException {
         leader.close(ComponentConstants.DEACTIVATION_REASON_REFERENCE);
+    }
+
+    @Test
+    void updatesOnlyTheNamedCredentialsOfATarget() {
+        givenSecret("rotated", "AWS_ACCESS_KEY_ID=new\n");
+        UpdateBackupTargetRequest.Builder request =
+                UpdateBackupTargetRequest.newBuilder().setName("offsite").setEnvSecret("rotated");
+        StoredBackupTarget before = new BackupTargets(manager.store.view()).get("offsite");
+
+        assertThat(targets.update(
+                        request.clone().setPasswordSecret("key").setDryRun(true).build()))
+                .isEqualTo(BackupTargetChanges.newBuilder().setVariables(true).build());
+        assertThat(new BackupTargets(manager.store.view()).get("offsite")).isEqualTo(before);
+
+        targets.update(request.build());
+        assertThat(new BackupTargets(manager.store.view()).get("offsite"))
+                .isEqualTo(before.toBuilder()
+                        .clearVariables()
+                        .putVariables("AWS_ACCESS_KEY_ID", "new")
+                        .build());
     }
 
     @Test

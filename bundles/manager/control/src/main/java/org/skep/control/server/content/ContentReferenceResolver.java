@@ -96,17 +96,21 @@ public final class ContentReferenceResolver {
         return complete(noun, reference, contents.newest(first).id(), first.name());
     }
 
-    private static ContentReference complete(String noun, ContentReference reference, String id, String name) {
-        if (!reference.env().isEmpty()) {
-            return reference.withVersion(id, name);
-        }
-        FileTarget file = reference.file();
-        FileTarget complete = FileTarget.newBuilder()
+    /** @param name the name of the secret or config */
+    public static FileTarget withDefaults(FileTarget file, String name) {
+        return FileTarget.newBuilder()
                 .setName(file.getName().isEmpty() ? name : file.getName())
                 .setUid(file.getUid().isEmpty() ? ROOT_ID : file.getUid())
                 .setGid(file.getGid().isEmpty() ? ROOT_ID : file.getGid())
                 .setMode(file.getMode() == 0 ? DEFAULT_MODE : file.getMode())
                 .build();
+    }
+
+    private static ContentReference complete(String noun, ContentReference reference, String id, String name) {
+        if (!reference.env().isEmpty()) {
+            return reference.withVersion(id, name);
+        }
+        FileTarget complete = withDefaults(reference.file(), name);
         String prefix = noun + " " + name + ": ";
         if (!VALID_PATH.matcher(complete.getName()).matches()) {
             throw invalid(
