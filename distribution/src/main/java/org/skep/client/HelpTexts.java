@@ -51,6 +51,13 @@ final class HelpTexts {
                 usages.put(entry.name(), lease.model().usage(width));
             }
         }
+        bundleCommands().forEach((name, model) -> usages.put(name, model.usage(width)));
+        return usages;
+    }
+
+    /** Returns the commands that bundles provide, by name. */
+    static Map<String, CommandModel> bundleCommands() throws Exception {
+        Map<String, CommandModel> models = new TreeMap<>();
         List<String> descriptors = componentDescriptors();
         List<ServiceOption> options = providers(ServiceExtension.class, descriptors).stream()
                 .flatMap(extension -> extension.options().stream())
@@ -62,10 +69,10 @@ final class HelpTexts {
             if (name.find() && type.find()) {
                 Object command = instance(type.group(1), options);
                 setStackSources(command, sources);
-                usages.put(name.group(1), new CommandModel(name.group(1), command, any -> List.of()).usage(width));
+                models.put(name.group(1), new CommandModel(name.group(1), command, any -> List.of()));
             }
         }
-        return usages;
+        return models;
     }
 
     /** Returns the services of the distribution's plug-ins that add flags to commands. */

@@ -475,6 +475,7 @@ class StackScopeIT {
                             "stack logs --deploy {}-git",
                             "stack sync {}-git",
                             "stack suspend {}-git",
+                            "stack unlink {}-git",
                             "stack resume {}-git",
                             "stack rm {}-git"),
                     "status 0",

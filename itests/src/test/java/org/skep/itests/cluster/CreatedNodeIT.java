@@ -108,7 +108,7 @@ class CreatedNodeIT {
         generateKey("other", "ed25519");
         generateKey("user", "ed25519");
         String login = " -i %s --host-key %s ".formatted(keys.resolve("user"), hostKey);
-        String create = "node create --runtime process" + login
+        String create = "node create --runtime process --setting label=origin=ssh" + login
                 + "ssh://%s ssh://%s".formatted(host.address(), other.address());
         SwarmFixture swarm = SwarmFixture.of(List.of(manager), List.of());
         swarm.skep("service create -d --name lasting --constraint node.hostname==host2 --replicas 2 any sleep 90012");
@@ -127,7 +127,9 @@ class CreatedNodeIT {
             assertThat(created.out()).startsWith(host.address() + " is node ").hasLineCount(1);
             assertThat(created.err())
                     .isEqualTo(
-                            "Error: " + other.address()
+                            "Warning: " + host.address() + ": the host has no systemd, so skepd will not start at boot:"
+                                    + " add /opt/skep/bin/skepd to the host's init system\n" + "Error: "
+                                    + other.address()
                                     + ": the host lacks Java 17 or later: use --install to install from its package repositories\n");
 
             Set<String> tasks = swarm.awaitRunning("lasting", 2);
@@ -149,9 +151,15 @@ class CreatedNodeIT {
             assertThat(SwarmFixture.countProcesses(host, "sleep 90012")).isEqualTo(2);
 
             host.run("/usr/local/bin/skep", "version").expectSuccess();
+            assertThat(spare.skep("node ls -q --filter label=origin=ssh").expectSuccess())
+                    .hasLineCount(2);
+            assertThat(createNodes(spare, create.replace(hostKey, "SHA256:other") + " --if-not-exists")
+                            .expectSuccess())
+                    .as("no login takes place")
+                    .hasLineCount(2);
             assertThat(other.run("cat", "/etc/skep/skep.conf").out())
                     .as("settings from before and after the package installation")
-                    .isEqualTo("state-dir\t= '/var/lib/skep' # the usual\nruntime = process\n");
+                    .isEqualTo("state-dir\t= '/var/lib/skep' # the usual\nlabel = origin=ssh\nruntime = process\n");
 
             String wipe = "node rm --force --wipe" + login + "host2 host3";
             assertThat(spare.skep(wipe).expect(1).err()).contains("demote it first");

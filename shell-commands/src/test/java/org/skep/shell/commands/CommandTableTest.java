@@ -5,6 +5,7 @@ import org.skep.shell.commands.testing.CommandTable;
 class CommandTableTest extends CommandTable {
 
     private static final String TABLE = """
+            ADMIN     backup check
             ADMIN     image credentials
             ADMIN     node demote
             ADMIN     node drain

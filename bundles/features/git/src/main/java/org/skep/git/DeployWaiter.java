@@ -9,6 +9,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.StillRunning;
+import org.skep.api.command.TimeoutOption;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.UpdateInfo;
@@ -22,7 +23,13 @@ record DeployWaiter(Swarm swarm, Session session, boolean quiet) {
     private static final Duration NOTICE_DELAY = Duration.ofSeconds(45);
 
     /** The log and the suspension are those from before the request. */
-    Outcome await(String name, Optional<Log> before, Optional<Suspension> suspension) throws InterruptedException {
+    Outcome await(String name, Optional<Log> before, Optional<Suspension> suspension, TimeoutOption timeout)
+            throws InterruptedException {
+        return timeout.call("stack " + name, "stack ls", () -> follow(name, before, suspension));
+    }
+
+    private Outcome follow(String name, Optional<Log> before, Optional<Suspension> suspension)
+            throws InterruptedException {
         try (StateFollower follower = new StateFollower(swarm)) {
             before.ifPresent(follower::skip);
             Instant noticeTime = swarm.now().plus(NOTICE_DELAY);

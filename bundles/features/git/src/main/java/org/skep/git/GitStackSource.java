@@ -73,7 +73,8 @@ public final class GitStackSource implements StackSource {
         });
         return request.detach()
                 ? Outcome.text("Deploying stack " + name + " from " + source.location())
-                : new DeployWaiter(swarm, session, request.quiet()).await(name, log, Optional.empty());
+                : new DeployWaiter(swarm, session, request.quiet())
+                        .await(name, log, Optional.empty(), request.timeout());
     }
 
     /** Asks the leader only if the plug-in is in use, so that other stacks never depend on this plug-in. */

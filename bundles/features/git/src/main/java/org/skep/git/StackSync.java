@@ -5,16 +5,19 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.TimeoutOption;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.git.SyncState.Request;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,10 +32,11 @@ public final class StackSync implements ShellCommand {
     @Parameters(paramLabel = "STACK", description = "Name of the stack", completionCandidates = GitStackNames.class)
     private String name;
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the deploy")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
 
     @Option(
             names = {"-q", "--quiet"},
@@ -53,9 +57,9 @@ public final class StackSync implements ShellCommand {
         GitStack.requireNotPaused(view, name);
         swarm.update(tx ->
                 tx.put(SyncState.DEPLOY_REQUEST, GitStack.require(tx, name).name(), Request.create()));
-        return detach
+        return detach.isSet()
                 ? Outcome.text(name)
                 : new DeployWaiter(swarm, session, quiet)
-                        .await(name, before.get(SyncState.LOG), before.get(SyncState.SUSPENSION));
+                        .await(name, before.get(SyncState.LOG), before.get(SyncState.SUSPENSION), timeout);
     }
 }

@@ -101,8 +101,10 @@ final class GitFixture implements Repositories, StackDeployer, AutoCloseable {
     void run(ShellCommand command, String... arguments) {
         new CommandLine(command, new CommandLine.IFactory() {
                     @Override
-                    public <K> K create(Class<K> type) {
-                        return type.cast(new GitStackNames(swarm.swarm()));
+                    public <K> K create(Class<K> type) throws Exception {
+                        return type.equals(GitStackNames.class)
+                                ? type.cast(new GitStackNames(swarm.swarm()))
+                                : CommandLine.defaultFactory().create(type);
                     }
                 })
                 .parseArgs(arguments);

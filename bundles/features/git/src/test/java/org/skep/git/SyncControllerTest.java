@@ -242,6 +242,17 @@ class SyncControllerTest {
     }
 
     @Test
+    void unlinkEndsThePollingAndKeepsTheServices() {
+        git.run(new StackUnlink(swarm.swarm()), STACK);
+        git.pushAndPoll("c2", "v2");
+        git.run(new StackUnlink(swarm.swarm()), "--if-exists", STACK);
+
+        assertThat(swarm.view().get(Source.TYPE, STACK)).isEmpty();
+        assertThat(swarm.view().releases(STACK)).hasSize(1);
+        assertThat(swarm.view().services(STACK)).isNotEmpty();
+    }
+
+    @Test
     void suspendCancelsABuild() {
         git.duringBuild = () -> git.run(new StackSuspend(swarm.swarm()), STACK);
         git.pushAndPoll("c2", "v2");

@@ -16,12 +16,14 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.api.command.StillRunning;
+import org.skep.api.command.TimeoutOption;
 import org.skep.api.swarm.RunInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.swarm.Topic;
 import org.skep.api.swarm.Watch;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -39,6 +41,14 @@ public final class ServiceRun implements ShellCommand {
     @Option(names = "--wait", description = "Wait until the run has ended, and fail unless the run succeeded")
     private boolean waitForEnd;
 
+    @Option(
+            names = {"-d", "--detach"},
+            description = "Exit immediately (default); --detach=false is the same as --wait")
+    private Boolean detach;
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
+
     private final Swarm swarm;
 
     private record Started(String serviceId, String name, long number) {}
@@ -50,13 +60,20 @@ public final class ServiceRun implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
+        boolean waits = waitForEnd || Boolean.FALSE.equals(detach);
+        if (timeout.isSet() && !waits) {
+            throw SkepException.user("INVALID_ARGUMENT", "--timeout requires --wait", "add --wait");
+        }
         Started started = start(service, session.user());
         String message = started.name() + ": run " + started.number() + " started";
-        if (!waitForEnd) {
+        if (!waits) {
             return Outcome.text(message);
         }
         session.err().println(message);
-        RunInfo run = awaitEnd(started);
+        RunInfo run = timeout.call(
+                "run " + started.number() + " of " + started.name(),
+                "service runs " + started.name(),
+                () -> awaitEnd(started));
         String result = started.name() + ": " + JobText.result(run);
         if (run.state() != RunInfo.State.SUCCEEDED) {
             throw SkepException.state("RUN_FAILED", result, "see \"service logs " + started.name() + "\"");

@@ -69,6 +69,13 @@ public final class NodeCreate implements ShellCommand {
             description = "Task runtime on the hosts: ${COMPLETION-CANDIDATES} (default docker)")
     private TaskRuntime runtime;
 
+    @Option(
+            names = "--setting",
+            paramLabel = "KEY=VALUE",
+            description =
+                    "Setting for skep.conf on the hosts, such as ssh-addr=0.0.0.0:8022; repeatable. A change restarts skepd.")
+    private List<String> settings = List.of();
+
     @Mixin
     private IfNotExistsOption ifNotExists = new IfNotExistsOption();
 
@@ -83,6 +90,7 @@ public final class NodeCreate implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
+        HostSettings hostSettings = HostSettings.parse(settings, hosts.size());
         List<SshAddress> addresses = new ArrayList<>();
         for (SshAddress address : hosts.stream().map(SshAddress::parse).toList()) {
             ifNotExists
@@ -93,13 +101,22 @@ public final class NodeCreate implements ShellCommand {
             return Outcome.done();
         }
         String runtimeSetting = runtime == null ? "auto" : runtime.name().toLowerCase(Locale.ROOT);
-        NodeProvisioner provisioner = NodeProvisioner.create(control, manager, runtimeSetting, install);
+        NodeProvisioner provisioner = NodeProvisioner.create(control, manager, runtimeSetting, install, hostSettings);
         return new ParallelRunner(SshKeys.createConnector(ssh, nodeConfig.stateDir(), session))
                 .runAll(addresses, address -> address, (host, address) -> {
                     String nodeId = provisioner.provision(
-                            host, warning -> session.err().println("Warning: " + address.host() + ": " + warning));
+                            host, step -> showProgress(session, address.host() + ": " + step), warning -> session.err()
+                                    .println("Warning: " + address.host() + ": " + warning));
                     return Outcome.text(address.host() + " is node " + nodeId);
                 });
+    }
+
+    /** Scripts get only the results, the warnings and the errors. */
+    private static void showProgress(Session session, String line) {
+        if (session.screen().isPresent()) {
+            session.err().println(line);
+            session.err().flush();
+        }
     }
 
     /** The label is set last, so a host whose installation failed has no such node. */

@@ -21,7 +21,8 @@ record NodeProvisioner(HostInstaller installer, NodeRegistration registration) {
      * @param runtime the value of the {@code runtime} setting of {@code skepd}
      * @param installDependencies whether to install Java and a container engine if they are missing
      */
-    static NodeProvisioner create(Control control, boolean manager, String runtime, boolean installDependencies)
+    static NodeProvisioner create(
+            Control control, boolean manager, String runtime, boolean installDependencies, HostSettings settings)
             throws InterruptedException {
         // Read the current join token and the manager addresses, without rotating the token.
         Clusters.Invitation joinInfo =
@@ -33,14 +34,16 @@ record NodeProvisioner(HostInstaller installer, NodeRegistration registration) {
                 control.clusters().get().getId(),
                 runtime,
                 installDependencies,
+                settings,
                 "swarm join --token " + joinInfo.token() + " "
                         + joinInfo.managers().stream().findFirst().orElse(""));
         return new NodeProvisioner(installer, new NodeRegistration(control, manager, RESTART_TIMEOUT));
     }
 
     /** Provisions one host, and returns its node ID. Steps that are already done are skipped. */
-    String provision(RemoteHost host, Consumer<String> warnings) throws InterruptedException {
-        String nodeId = installer.installAndJoin(host, warnings);
+    String provision(RemoteHost host, Consumer<String> progress, Consumer<String> warnings)
+            throws InterruptedException {
+        String nodeId = installer.installAndJoin(host, progress, warnings);
         registration.register(nodeId, host.address());
         return nodeId;
     }

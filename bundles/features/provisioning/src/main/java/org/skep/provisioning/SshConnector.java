@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.sshd.client.SshClient;
 import org.apache.sshd.client.auth.pubkey.UserAuthPublicKeyFactory;
@@ -87,14 +88,30 @@ public record SshConnector(
         CoreModuleProperties.IDLE_TIMEOUT.set(client, Duration.ZERO);
         client.start();
         try {
-            ClientSession sshSession = client.connect(address.user(), address.host(), address.port())
-                    .verify(CONNECT_TIMEOUT)
-                    .getSession();
+            ClientSession sshSession = connectTo(address, client);
             sshSession.auth().verify(CONNECT_TIMEOUT);
             return new RemoteHost(address, client, sshSession);
         } catch (IOException | RuntimeException e) {
             client.close(true);
             throw e;
+        }
+    }
+
+    private static ClientSession connectTo(SshAddress address, SshClient client) throws InterruptedIOException {
+        try {
+            return client.connect(address.user(), address.host(), address.port())
+                    .verify(CONNECT_TIMEOUT)
+                    .getSession();
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException e) {
+            throw SkepException.external(
+                    "LOGIN_FAILED",
+                    "cannot connect to " + address + ": "
+                            + Objects.requireNonNullElse(rootCauseMessage(e), "the host name is unknown"),
+                    "check that an SSH server listens on port " + address.port() + " of " + address.host()
+                            + ", and that no firewall blocks the port; for another port, use ssh://USER@HOST:PORT",
+                    e);
         }
     }
 

@@ -200,6 +200,31 @@ unpack) # reads the distribution as a tar archive from standard input
     done
     rm -rf "$home/new"
     ;;
+configure) # reads "key = value" lines from standard input, which replace the lines with these keys
+    acquire_lock
+    settings=$(cat)
+    conf=$home/etc/skep.conf
+    mkdir -p "$home/etc"
+    touch "$conf"
+    keys=$(printf '%s\n' "$settings" | sed 's/ = .*//' | paste -s -d '|' -)
+    pattern="^[[:blank:]]*($keys)[[:blank:]]*="
+    [ "$(grep -E "$pattern" "$conf")" != "$settings" ] || exit 0
+    cp -p "$conf" "$conf.old"
+    # Writes into the file, because a package makes it a link
+    { grep -Ev "$pattern" "$conf.old" || true; printf '%s\n' "$settings"; } >"$conf"
+    if ! problem=$("$home/bin/skepd" --check </dev/null 2>&1); then
+        cat "$conf.old" >"$conf"
+        rm "$conf.old"
+        fail "the settings were not changed: $(printf '%s\n' "$problem" | tail -n 1)"
+    fi
+    rm "$conf.old"
+    # The join step starts skepd again
+    stop
+    ;;
+boot) # prints a warning if nothing starts skepd after a reboot
+    [ -d /run/systemd/system ] ||
+        echo "the host has no systemd, so skepd will not start at boot: add $home/bin/skepd to the host's init system"
+    ;;
 join) # RUNTIME SWARM; reads the join command from standard input, so that ps does not show the token
     acquire_lock
     mkdir -p "$home/etc"

@@ -1,8 +1,10 @@
 package org.skep.provisioning;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +74,52 @@ class HostScriptTest {
 
         assertThat(installHaproxy()).contains("HAProxy 2.6 or later", "available version: " + version + ")");
         assertThat(Files.readString(aptCalls)).doesNotContain("install");
+    }
+
+    /** Runs the step in a directory of the test, with a skepd that rejects the key "bad". */
+    private String configure(String settings) throws IOException, InterruptedException {
+        Files.createDirectories(directory.resolve("bin"));
+        program("bin/skepd", "! grep '^bad' '" + directory + "/etc/skep.conf'");
+        String script = HostScript.text()
+                .replace("\nhome=/opt/skep", "\nhome='" + directory + "'")
+                .replace("\nstep=$1", "\nacquire_lock() { :; }\nstop() { echo stopped; }\nstep=$1");
+        Process process = new ProcessBuilder("/bin/sh", "-c", script, "skep", "configure")
+                .redirectErrorStream(true)
+                .start();
+        try (OutputStream in = process.getOutputStream()) {
+            in.write(HostSettings.parse(List.of(settings.split(" ")), 1).lines().getBytes(StandardCharsets.UTF_8));
+        }
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8) + process.waitFor();
+    }
+
+    @Test
+    void replacesSettingsAndRestartsOnlyAfterAValidChange() throws Exception {
+        Path file = Files.createDirectory(directory.resolve("etc")).resolve("skep.conf");
+        Files.writeString(file, "#label = example\n label=old\nlog-level = info");
+        String expected = "#label = example\nlog-level = info\nlabel = a=$b\nlabel = c=d\n";
+
+        assertThat(configure("label=a=$b label=c=d")).isEqualTo("stopped\n0");
+        assertThat(Files.readString(file)).isEqualTo(expected);
+
+        assertThat(configure("label=a=$b label=c=d")).isEqualTo("0");
+        assertThat(configure("label=e=f bad=1")).isEqualTo("the settings were not changed: bad = 1\n1");
+        assertThat(Files.readString(file)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"state-dir=/data", "runtime=process", "hostname=a", "label", ".*=a", "label=a\nstate-dir=/"})
+    void rejectsSettingsThatWouldBreakTheHosts(String setting) {
+        assertThatThrownBy(() -> HostSettings.parse(List.of(setting), 2))
+                .hasMessageStartingWith("cannot use --setting");
+    }
+
+    @Test
+    void warnsOnlyWithoutSystemd() throws Exception {
+        assertThat(run(HostScript.text().replace("/run/systemd/system", directory + "/none"), "boot"))
+                .contains("will not start at boot");
+        assertThat(run(HostScript.text().replace("/run/systemd/system", directory.toString()), "boot"))
+                .isEmpty();
     }
 
     @Test

@@ -84,7 +84,7 @@ class ParallelRunnerTest {
         server.stop(true);
 
         assertThat(CommandRunner.print(wipe()))
-                .startsWith("Error: cannot log in to " + address + ": Connection refused");
+                .startsWith("Error: cannot connect to " + address + ": Connection refused");
     }
 
     private record HangingCommand(Runnable started) implements Command {

@@ -1,8 +1,11 @@
 package org.skep.provisioning;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -17,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.SkepException;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.keys.JdkEd25519;
 
@@ -65,6 +69,19 @@ class SshConnectorTest {
     void failedLoginIsNotReportedAsKeyMismatch() {
         assertThatThrownBy(() -> connect(KeyUtils.getFingerPrint(otherKey.getPublic())))
                 .hasMessageContaining("cannot log in");
+    }
+
+    @Test
+    void closedPortGetsAHintAboutThePort() throws IOException {
+        // A socket that is bound but does not listen refuses connections, and keeps the port from being reused.
+        try (Socket closed = new Socket()) {
+            closed.bind(new InetSocketAddress("127.0.0.1", 0));
+            server.setPort(closed.getLocalPort());
+
+            assertThatThrownBy(() -> connect("")).isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.line())
+                    .contains("cannot connect to", "listens on port " + closed.getLocalPort())
+                    .doesNotContain("--identity"));
+        }
     }
 
     @Test

@@ -11,10 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StillRunning;
+import org.skep.api.command.TimeoutOption;
 import org.skep.api.swarm.ReleaseInfo;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
@@ -22,6 +24,7 @@ import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
 import org.skep.api.swarm.UpdateInfo;
 import org.skep.api.swarm.Watch;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Promotes the canaries of services in one transaction, and waits for the result. */
@@ -29,10 +32,16 @@ abstract class PromoteCommand implements ShellCommand {
     /** Checks that pass within this time are not reported. */
     private static final Duration REPORT_DELAY = Duration.ofSeconds(1);
 
+    @Mixin
+    private DetachOption detach = new DetachOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
+
     @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the end of the update")
-    private boolean detach;
+            names = {"-q", "--quiet"},
+            description = "Suppress progress output")
+    private boolean quiet;
 
     private final Swarm swarm;
 
@@ -59,16 +68,23 @@ abstract class PromoteCommand implements ShellCommand {
         List<String> lines = promoted.services().stream()
                 .map(service -> "Promoting service " + service.name())
                 .toList();
-        if (detach) {
+        if (detach.isSet()) {
             return new Outcome.Text(lines);
         }
         lines.forEach(session.out()::println);
         session.out().flush();
+        timeout.await("the update", promoted.progressCommand(), () -> awaitResult(promoted, session));
+        return Outcome.done();
+    }
+
+    private void awaitResult(Selection promoted, Session session) throws InterruptedException {
         Set<String> reported = new HashSet<>();
-        Runnable report = () -> describeWaiting(promoted).filter(reported::add).forEach(line -> {
-            session.err().println(line);
-            session.err().flush();
-        });
+        Runnable report = () -> describeWaiting(promoted)
+                .filter(line -> !quiet && reported.add(line))
+                .forEach(line -> {
+                    session.err().println(line);
+                    session.err().flush();
+                });
         try {
             // The release comes first, because its result names the service that caused a rollback.
             if (promoted.release().isPresent()) {
@@ -86,7 +102,6 @@ abstract class PromoteCommand implements ShellCommand {
             throw new StillRunning(
                     "Operation continuing in background.\nUse `" + promoted.progressCommand() + "` to check progress.");
         }
-        return Outcome.done();
     }
 
     /** Describes the services whose promotion waits for a check. */

@@ -74,9 +74,15 @@ public record Stacks(LeaderStub api) {
      * @throws org.skep.api.SkepException {@code NO_SUCH_REVISION}
      */
     public List<StackChange> rollback(String stack, OptionalLong revision, Requester by) {
+        return rollback(stack, revision, by, false);
+    }
+
+    /** @param dryRun true to return the changes without making them */
+    public List<StackChange> rollback(String stack, OptionalLong revision, Requester by, boolean dryRun) {
         RollbackStackRequest request = RollbackStackRequest.newBuilder()
                 .setStack(stack)
                 .setRevision(revision.orElse(0))
+                .setDryRun(dryRun)
                 .setBy(by)
                 .build();
         return api.list(leader -> leader.rollbackStack(request), StackChangeList::getChangesList);

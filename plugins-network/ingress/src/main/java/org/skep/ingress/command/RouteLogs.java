@@ -2,8 +2,6 @@ package org.skep.ingress.command;
 
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -29,6 +28,7 @@ import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.text.Durations;
+import org.skep.api.text.Search;
 import org.skep.ingress.route.Maintenance;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.route.Site;
@@ -50,8 +50,6 @@ public final class RouteLogs implements ShellCommand {
 
     private static final int DEFAULT_TAIL = 100;
     private static final long POLL_MILLIS = 500;
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
 
     @Parameters(
             arity = "0..1",
@@ -70,6 +68,18 @@ public final class RouteLogs implements ShellCommand {
             paramLabel = "TIME",
             description = "Show requests since a time, such as 10m or 2030-01-02T15:04:05Z")
     private String since = "";
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "Show requests before a time, such as 10m or 2030-01-02T15:04:05Z")
+    private String until = "";
+
+    @Option(names = "--grep", paramLabel = "PATTERN", description = "Show only lines that match a regular expression")
+    private String grep = "";
+
+    @Option(names = "--format", paramLabel = "FORMAT", description = "'json' for one object per request")
+    private String format = "";
 
     @Option(names = "--status", paramLabel = "STATUS", description = "Show only these statuses, such as 5xx or 401,403")
     private String status = "";
@@ -91,7 +101,17 @@ public final class RouteLogs implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        LogFilter filter = new LogFilter(RouteTargets.normalize(target), parseSince(), parseStatuses());
+        if (!format.isEmpty() && !format.equals("json")) {
+            throw invalid("--format", format, "json");
+        }
+        if (follow && !until.isEmpty()) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT", "--until cannot be combined with --follow", "omit one of the flags");
+        }
+        LogFilter filter = new LogFilter(
+                RouteTargets.normalize(target), parseTime("--since", since, Instant.EPOCH), parseStatuses());
+        Instant end = parseTime("--until", until, Instant.MAX);
+        Search search = Search.of(grep);
         OptionalInt count = parseTail();
         SwarmView view = swarm.view();
         Set<String> known = Maintenance.targetsOf(Site.stored(view));
@@ -104,12 +124,22 @@ public final class RouteLogs implements ShellCommand {
         view.nodes().stream().filter(NodeInfo::down).forEach(node -> session.err()
                 .println("Warning: requests are missing: node " + node.hostname() + " is down"));
         Map<String, String> names = new HashMap<>();
+        BiFunction<String, Request, RequestLine> lineOf =
+                (node, request) -> new RequestLine(request, name(node, names), name(request.task(), names));
         LogMerger merger = new LogMerger(
                 queries,
                 filter,
-                (node, request) ->
-                        session.out().println(format(request, name(node, names), name(request.task(), names))),
+                (node, request) -> session.out()
+                        .println(
+                                format.isEmpty()
+                                        ? lineOf.apply(node, request).text()
+                                        : lineOf.apply(node, request).json()),
                 warning -> session.err().println("Warning: " + warning));
+        if (!until.isEmpty() || !grep.isEmpty()) {
+            merger.select(
+                    (node, request) -> Instant.ofEpochMilli(request.time()).isBefore(end)
+                            && search.finds(lineOf.apply(node, request).text()));
+        }
         if (count.isPresent()) {
             merger.printTail(nodeIds(), count.getAsInt(), swarm.now());
         } else {
@@ -174,29 +204,14 @@ public final class RouteLogs implements ShellCommand {
         return id.substring(0, Math.min(id.length(), 12));
     }
 
-    private static String format(Request request, String node, String task) {
-        String line = String.join(
-                " ",
-                TIME.format(Instant.ofEpochMilli(request.time())),
-                node,
-                request.client(),
-                request.method(),
-                request.host(),
-                request.path(),
-                Integer.toString(request.status()),
-                request.millis() + "ms",
-                task);
-        return request.reason().isEmpty() ? line : line + " (" + request.reason() + ")";
-    }
-
-    private Instant parseSince() {
-        if (!since.contains("-")) {
-            return since.isEmpty() ? Instant.EPOCH : swarm.now().minus(Durations.parse("--since", since));
+    private Instant parseTime(String flag, String text, Instant defaultTime) {
+        if (!text.contains("-")) {
+            return text.isEmpty() ? defaultTime : swarm.now().minus(Durations.parse(flag, text));
         }
         try {
-            return OffsetDateTime.parse(since).toInstant();
+            return OffsetDateTime.parse(text).toInstant();
         } catch (DateTimeParseException e) {
-            throw invalid("--since", since, "a duration such as 10m, or a time such as 2030-01-02T15:04:05Z");
+            throw invalid(flag, text, "a duration such as 10m, or a time such as 2030-01-02T15:04:05Z");
         }
     }
 

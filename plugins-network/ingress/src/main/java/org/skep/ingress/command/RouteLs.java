@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.Column;
+import org.skep.api.command.ColumnFilter;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
@@ -39,6 +40,9 @@ public final class RouteLs implements ShellCommand {
 
     @Mixin
     private ListOptions options = new ListOptions();
+
+    @Mixin
+    private ColumnFilter filter = new ColumnFilter();
 
     private final Swarm swarm;
     private final TargetProbe probe;
@@ -83,7 +87,7 @@ public final class RouteLs implements ShellCommand {
                 .filter(route -> !view.scope().isLimited()
                         || view.service(route.service()).isPresent())
                 .toList();
-        return Outcome.table(columns, routes, options);
+        return Outcome.table(columns, filter.apply(columns, routes), options);
     }
 
     /** The list also works if the leader is of an older version. */

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -35,6 +36,8 @@ public final class LogMerger {
     /** For the nodes that have sent no tail. */
     private LogFilter laterFilter;
 
+    private Optional<BiPredicate<String, Request>> selection = Optional.empty();
+
     /** @param output receives each request with the ID of its node */
     public LogMerger(
             NodeQueries queries, LogFilter filter, BiConsumer<String, Request> output, Consumer<String> warnings) {
@@ -45,6 +48,11 @@ public final class LogMerger {
         laterFilter = filter;
     }
 
+    /** Adds a condition that this manager tests. The nodes cannot, so a tail then reads their whole logs. */
+    public void select(BiPredicate<String, Request> condition) {
+        selection = Optional.of(condition);
+    }
+
     /** Whether all nodes have responded to their last query. */
     public boolean isComplete() {
         return failing.isEmpty();
@@ -52,10 +60,21 @@ public final class LogMerger {
 
     /** Prints the last requests. A node that responds only later contributes its requests from {@code now} on. */
     public void printTail(List<String> nodeIds, int count, Instant now) throws InterruptedException {
-        laterFilter = new LogFilter(filter.target(), now, filter.statuses());
         List<Map.Entry<String, Request>> all = new ArrayList<>();
-        fetch(nodeIds, id -> new LogQuery.Arguments(filter, Optional.empty(), count))
-                .forEach((id, page) -> page.requests().forEach(request -> all.add(Map.entry(id, request))));
+        if (selection.isPresent()) {
+            Deque<Map.Entry<String, Request>> last = new ArrayDeque<>();
+            readNew(nodeIds, (id, request) -> {
+                last.add(Map.entry(id, request));
+                if (last.size() > count) {
+                    last.removeFirst();
+                }
+            });
+            all.addAll(last);
+        } else {
+            fetch(nodeIds, id -> new LogQuery.Arguments(filter, Optional.empty(), count))
+                    .forEach((id, page) -> page.requests().forEach(request -> all.add(Map.entry(id, request))));
+        }
+        laterFilter = new LogFilter(filter.target(), now, filter.statuses());
         tailed.addAll(positions.keySet());
         all.sort(Comparator.comparingLong(entry -> entry.getValue().time()));
         all.subList(Math.max(0, all.size() - count), all.size())
@@ -64,6 +83,10 @@ public final class LogMerger {
 
     /** Prints the requests since the last call, or since the start of the logs. */
     public void printNew(List<String> nodeIds) throws InterruptedException {
+        readNew(nodeIds, output);
+    }
+
+    private void readNew(List<String> nodeIds, BiConsumer<String, Request> consumer) throws InterruptedException {
         Map<String, Deque<Request>> buffers = new HashMap<>();
         Set<String> unfinished = new HashSet<>(nodeIds);
         while (!unfinished.isEmpty()) {
@@ -83,7 +106,10 @@ public final class LogMerger {
                 String id = Collections.min(buffers.keySet(), Comparator.comparingLong(node -> buffers.get(node)
                         .getFirst()
                         .time()));
-                output.accept(id, buffers.get(id).removeFirst());
+                Request request = buffers.get(id).removeFirst();
+                if (selection.isEmpty() || selection.get().test(id, request)) {
+                    consumer.accept(id, request);
+                }
                 if (buffers.get(id).isEmpty()) {
                     buffers.remove(id);
                 }

@@ -53,6 +53,22 @@ class AccessLogTest {
     }
 
     @Test
+    void tailCountsOnlySelectedRequests() throws Exception {
+        List<Request> selected = List.of(add("a", "a.test", 500), add("b", "a.test", 500), add("a", "a.test", 500));
+        add("a", "a.test", 200);
+        add("b", "a.test", 200);
+        LogMerger merger = merger(ALL);
+        merger.select((node, request) -> request.status() == 500);
+
+        merger.printTail(List.of("a", "b"), 2, now);
+        add("a", "a.test", 200);
+        Request later = add("b", "a.test", 500);
+        merger.printNew(List.of("a", "b"));
+
+        assertThat(printed).containsExactly(selected.get(1), selected.get(2), later);
+    }
+
+    @Test
     void mergesManyPagesByTime() throws Exception {
         Random random = new Random(1);
         List<Request> expected = new ArrayList<>();

@@ -65,7 +65,23 @@ public final class ContentRollout {
         });
         session.out().println(result.summary());
         List<SkepException> failures = new ArrayList<>();
-        for (String id : result.update().getServicesList()) {
+        try {
+            waitOptions
+                    .timeout()
+                    .await(
+                            "the services",
+                            "service ls",
+                            () -> follow(result.update(), failures, control, clock, session));
+        } catch (SkepException e) {
+            failures.add(e);
+        }
+        return failures.isEmpty() ? Outcome.done() : new Outcome.Several(List.of(), failures);
+    }
+
+    private void follow(
+            ContentUpdate update, List<SkepException> failures, Control control, InstantSource clock, Session session)
+            throws InterruptedException {
+        for (String id : update.getServicesList()) {
             try {
                 Service service = control.services().get(id);
                 session.out()
@@ -80,7 +96,6 @@ public final class ContentRollout {
                 failures.add(e);
             }
         }
-        return failures.isEmpty() ? Outcome.done() : new Outcome.Several(List.of(), failures);
     }
 
     private record UpdateResult(ContentSummary before, ContentUpdate update) {

@@ -1,27 +1,28 @@
 package org.skep.shell.commands.feature;
 
 import java.util.Optional;
+import org.skep.api.command.DetachOption;
+import org.skep.api.command.TimeoutOption;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The flags of an operation on a backup target that runs now and on a schedule. */
+/** The flags of an operation on a backup target that runs now. The hidden flags are the earlier forms of {@code backup schedule} and {@code backup unschedule}. */
 public final class ScheduleOptions {
 
-    @Option(
-            names = "--schedule",
-            paramLabel = "CRON",
-            description = "Also repeat regularly, such as '0 3 * * *' or @daily")
+    @Option(names = "--schedule", paramLabel = "CRON", hidden = true)
     private Optional<String> schedule = Optional.empty();
 
-    @Option(names = "--schedule-timezone", paramLabel = "ZONE", description = "Time zone of the schedule (default UTC)")
+    @Option(names = "--schedule-timezone", paramLabel = "ZONE", hidden = true)
     private Optional<String> timezone = Optional.empty();
 
-    @Option(names = "--no-schedule", description = "Only remove the schedule")
+    @Option(names = "--no-schedule", hidden = true)
     private boolean noSchedule;
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the result")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
 
     public Optional<String> schedule() {
         return schedule;
@@ -36,10 +37,14 @@ public final class ScheduleOptions {
     }
 
     public boolean detach() {
-        return detach;
+        return detach.isSet();
+    }
+
+    public TimeoutOption timeout() {
+        return timeout;
     }
 
     public boolean isSet() {
-        return schedule.isPresent() || timezone.isPresent() || noSchedule || detach;
+        return schedule.isPresent() || timezone.isPresent() || noSchedule || detach.isSet() || timeout.isSet();
     }
 }

@@ -5,7 +5,7 @@ import org.skep.shell.commands.completion.BackupTargetNames;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The flags of {@code swarm backup} for backup targets. */
+/** The flags of {@code swarm backup} for backup targets. The hidden flags are the earlier forms of {@code backup status} and {@code backup ls}. */
 public final class TargetBackupOptions {
 
     @Option(
@@ -15,10 +15,10 @@ public final class TargetBackupOptions {
             description = "Save the state, images, plug-ins and volumes to a backup target")
     private String target = "";
 
-    @Option(names = "--status", description = "Show what would be lost if all hosts failed now")
+    @Option(names = "--status", hidden = true)
     private boolean status;
 
-    @Option(names = "--list", description = "List the backups in the target")
+    @Option(names = "--list", hidden = true)
     private boolean list;
 
     @Mixin

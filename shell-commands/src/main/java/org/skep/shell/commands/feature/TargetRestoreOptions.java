@@ -1,31 +1,18 @@
 package org.skep.shell.commands.feature;
 
-import java.util.ArrayList;
-import java.util.List;
+import org.skep.api.command.DetachOption;
+import org.skep.api.command.TimeoutOption;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The flags of {@code swarm restore} for backup targets. */
 public final class TargetRestoreOptions {
 
-    @Option(
-            names = "--repository",
-            paramLabel = "LOCATION",
-            description = "Restore the state, images, plug-ins and volumes from the location of a backup target")
-    private String repository = "";
+    @Mixin
+    private TargetAccessOptions access = new TargetAccessOptions();
 
-    @Option(
-            names = "--env-file",
-            paramLabel = "FILE",
-            description = "File with NAME=VALUE lines for restic, such as S3 credentials")
-    private String envFile = "";
-
-    @Option(
-            names = {"-o", "--opt"},
-            paramLabel = "KEY=VALUE",
-            description = "Extended option of restic, such as s3.region=eu-west-1")
-    private List<String> resticOptions = new ArrayList<>();
-
-    @Option(names = "--list", description = "List the backups in the repository")
+    /** The earlier form of {@code backup ls --repository}. */
+    @Option(names = "--list", hidden = true)
     private boolean list;
 
     @Option(names = "--backup", paramLabel = "ID", description = "Backup to restore (default: the newest)")
@@ -46,21 +33,18 @@ public final class TargetRestoreOptions {
     @Option(names = "--no-check", description = "Create the swarm without reading the volumes' snapshots first")
     private boolean noCheck;
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Do not wait for the volumes and services")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
+
+    public TargetAccessOptions access() {
+        return access;
+    }
 
     public String repository() {
-        return repository;
-    }
-
-    public String envFile() {
-        return envFile;
-    }
-
-    public List<String> resticOptions() {
-        return resticOptions;
+        return access.repository();
     }
 
     public boolean list() {
@@ -84,18 +68,21 @@ public final class TargetRestoreOptions {
     }
 
     public boolean detach() {
-        return detach;
+        return detach.isSet();
+    }
+
+    public TimeoutOption timeout() {
+        return timeout;
     }
 
     public boolean isSet() {
-        return !repository.isEmpty()
-                || !envFile.isEmpty()
-                || !resticOptions.isEmpty()
+        return access.isSet()
                 || list
                 || !backup.isEmpty()
                 || nodes != 1
                 || rehearse
                 || noCheck
-                || detach;
+                || detach.isSet()
+                || timeout.isSet();
     }
 }

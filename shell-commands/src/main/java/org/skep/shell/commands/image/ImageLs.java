@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.Column;
+import org.skep.api.command.ColumnFilter;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
@@ -39,6 +40,9 @@ public final class ImageLs implements ShellCommand {
 
     @Mixin
     private ListOptions options = new ListOptions();
+
+    @Mixin
+    private ColumnFilter filter = new ColumnFilter();
 
     private final SwarmImages images;
     private final List<SwarmBuilds> builds;
@@ -77,7 +81,7 @@ public final class ImageLs implements ShellCommand {
                         "PushedAt",
                         image -> HumanDurations.format(Duration.between(image.pushedAt(), now)) + " ago"),
                 Column.of("USED BY", "UsedBy", ImageLs::users));
-        return Outcome.table(columns, stored, options);
+        return Outcome.table(columns, filter.apply(columns, stored), options);
     }
 
     /** Returns the shortest name that identifies the image. */

@@ -50,6 +50,11 @@ public final class NodeDrain implements ShellCommand {
     private boolean wait;
 
     @Option(
+            names = {"-d", "--detach"},
+            description = "Exit immediately (default); --detach=false is the same as --wait")
+    private Boolean detach;
+
+    @Option(
             names = "--timeout",
             paramLabel = "DURATION",
             description = "Maximum time to wait (default unlimited)",
@@ -82,15 +87,16 @@ public final class NodeDrain implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        if (timeout != null && !wait) {
+        boolean waits = wait || Boolean.FALSE.equals(detach);
+        if (timeout != null && !waits) {
             throw new ParameterException(command.commandLine(), "--timeout requires --wait");
         }
         List<Task> tasks =
-                wait ? control.tasks().onNode(control.nodes().get(node).getId()) : List.of();
+                waits ? control.tasks().onNode(control.nodes().get(node).getId()) : List.of();
         Node drained = NodeEdits.update(control, node, spec -> spec.setAvailability(NodeSpec.Availability.DRAIN)
                 .setForceDrain(force || spec.getForceDrain() && !spec.getKeepVolumes())
                 .clearKeepVolumes());
-        if (wait) {
+        if (waits) {
             new DrainProgress(control, clock, session).await(drained, node, tasks, Optional.ofNullable(timeout));
         }
         return Outcome.text(node);

@@ -128,8 +128,7 @@ public final class ServiceCreate implements ShellCommand, DynamicFlags {
         serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
         session.err().flush();
         return waitOptions.printAndWait(
-                session, service.getId(), quiet -> new ServiceConvergence(control, clock, session)
-                        .await(service, Goal.CHANGED, quiet));
+                service.getId(), new ServiceConvergence(control, clock, session), service, Goal.CHANGED);
     }
 
     private ServiceSpec initialSpec() {

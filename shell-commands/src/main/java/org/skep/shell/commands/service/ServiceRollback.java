@@ -67,9 +67,8 @@ public final class ServiceRollback implements ShellCommand {
     public Outcome run(Session session) throws InterruptedException {
         OptionalLong target = revision == null ? OptionalLong.empty() : OptionalLong.of(revision);
         Service service = ConflictRetry.run(() -> new RollbackOperation(control, session).run(reference, target));
-        Outcome outcome =
-                waitOptions.printAndWait(session, reference, quiet -> new ServiceConvergence(control, clock, session)
-                        .await(service, Goal.ROLLED_BACK, quiet));
+        Outcome outcome = waitOptions.printAndWait(
+                reference, new ServiceConvergence(control, clock, session), service, Goal.ROLLED_BACK);
         serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
         session.err().flush();
         return outcome;

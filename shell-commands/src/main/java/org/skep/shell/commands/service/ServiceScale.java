@@ -97,16 +97,25 @@ public final class ServiceScale implements ShellCommand {
         }
         session.out().flush();
         if (!waitOptions.detach()) {
-            for (Service service : scaled) {
-                try {
-                    new ServiceConvergence(control, clock, session)
-                            .await(service, Goal.after(service), waitOptions.quiet());
-                } catch (SkepException e) {
-                    failures.add(e);
-                }
+            try {
+                waitOptions.timeout().await("the services", "service ls", () -> await(scaled, failures, session));
+            } catch (SkepException e) {
+                failures.add(e);
             }
         }
         return failures.isEmpty() ? Outcome.done() : new Outcome.Several(List.of(), failures);
+    }
+
+    private void await(List<Service> services, List<SkepException> failures, Session session)
+            throws InterruptedException {
+        for (Service service : services) {
+            try {
+                new ServiceConvergence(control, clock, session)
+                        .await(service, Goal.after(service), waitOptions.quiet());
+            } catch (SkepException e) {
+                failures.add(e);
+            }
+        }
     }
 
     private Service scale(ScaleArgument scale, Session session) {

@@ -106,8 +106,7 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags {
         serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));
         session.err().flush();
         Goal goal = rollback ? Goal.ROLLED_BACK : Goal.after(service);
-        return waitOptions.printAndWait(session, reference, quiet -> new ServiceConvergence(control, clock, session)
-                .await(service, goal, quiet));
+        return waitOptions.printAndWait(reference, new ServiceConvergence(control, clock, session), service, goal);
     }
 
     private Service update(ParsedFlags flags, Session session) {

@@ -1,16 +1,24 @@
 package org.skep.shell.commands.service;
 
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
+import org.skep.api.command.TimeoutOption;
+import org.skep.control.status.Goal;
+import org.skep.protocol.Names;
+import org.skep.protocol.Service;
+import org.skep.shell.commands.progress.ServiceConvergence;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Mixin for {@code --detach} and {@code --quiet} of commands that wait for a service to converge. */
+/** Mixin for the flags of commands that wait for a service to converge. */
 public final class WaitOptions {
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the service to converge")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
 
     @Option(
             names = {"-q", "--quiet"},
@@ -23,21 +31,41 @@ public final class WaitOptions {
     }
 
     public boolean detach() {
-        return detach;
+        return detach.isSet();
     }
 
     public boolean quiet() {
         return quiet;
     }
 
-    /** Prints the message, then waits unless {@code --detach} is set. */
-    public Outcome printAndWait(Session session, String message, WaitAction action) throws InterruptedException {
-        if (detach) {
+    public TimeoutOption timeout() {
+        return timeout;
+    }
+
+    /**
+     * Prints the message, then waits unless {@code --detach} is set.
+     *
+     * @param noun {@code service} or {@code stack}
+     */
+    public Outcome printAndWait(Session session, String message, String noun, String name, WaitAction action)
+            throws InterruptedException {
+        if (detach.isSet()) {
             return Outcome.text(message);
         }
         session.out().println(message);
         session.out().flush();
-        action.await(quiet);
+        timeout.await(noun + " " + name, noun + " ps " + name, () -> action.await(quiet));
         return Outcome.done();
+    }
+
+    /** Prints the message, then waits for the service to converge unless {@code --detach} is set. */
+    Outcome printAndWait(String message, ServiceConvergence convergence, Service service, Goal goal)
+            throws InterruptedException {
+        return printAndWait(
+                convergence.session(),
+                message,
+                "service",
+                Names.of(service),
+                quietly -> convergence.await(service, goal, quietly));
     }
 }

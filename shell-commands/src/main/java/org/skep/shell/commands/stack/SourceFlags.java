@@ -20,7 +20,7 @@ import picocli.CommandLine.ParseResult;
 final class SourceFlags {
 
     /** Flags that affect only the waiting command, and not the source's deploys. */
-    private static final Set<String> CLIENT_FLAGS = Set.of("--detach", "--quiet", "--build");
+    private static final Set<String> CLIENT_FLAGS = Set.of("--detach", "--wait", "--timeout", "--quiet", "--build");
 
     private static final Set<String> UNSUPPORTED_FLAGS = Set.of("--dry-run");
 
@@ -79,8 +79,9 @@ final class SourceFlags {
                 throw usageError(selector + " cannot be combined with a directory or standard input");
             }
             List<String> flags = deployFlags(parsed, names);
-            return Optional.of(
-                    source.deploy(new StackSource.Request(stack, values, flags, wait.detach(), wait.quiet()), session));
+            return Optional.of(source.deploy(
+                    new StackSource.Request(stack, values, flags, wait.detach(), wait.quiet(), wait.timeout()),
+                    session));
         }
         return Optional.empty();
     }

@@ -2,8 +2,11 @@ package org.skep.shell.commands.stack;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.api.command.Column;
+import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.control.Stacks;
@@ -32,6 +35,21 @@ public final class StackChanges {
         return new Outcome.Text(hasChanges(changes) ? diffLines(changes) : List.of("No change"));
     }
 
+    /** Returns a row for each changed object. */
+    static Outcome table(List<StackChange> changes, ListOptions options) {
+        return Outcome.table(
+                List.of(
+                        Column.of("NAME", "Name", StackChange::getName),
+                        Column.of("KIND", "Kind", StackChange::getNoun),
+                        Column.of("ACTION", "Action", change -> change.getAction()
+                                .name()
+                                .toLowerCase(Locale.ROOT)),
+                        Column.of("RESTARTS", "Restarts", StackChange::getRestarts),
+                        Column.of("CHANGES", "Changes", change -> String.join("; ", changedFields(change)))),
+                changes.stream().filter(StackChanges::isChange).toList(),
+                options);
+    }
+
     /** Prints the applied changes, and waits for the stack to converge. */
     static Outcome printAndWait(
             String stack,
@@ -43,7 +61,11 @@ public final class StackChanges {
         printWarnings(changes, session);
         List<String> steps = progressLines(changes);
         return waitOptions.printAndWait(
-                session, steps.isEmpty() ? "Stack " + stack + " has not changed" : String.join("\n", steps), wait);
+                session,
+                steps.isEmpty() ? "Stack " + stack + " has not changed" : String.join("\n", steps),
+                "stack",
+                stack,
+                wait);
     }
 
     public static void printWarnings(List<StackChange> changes, Session session) {

@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -19,6 +20,7 @@ import org.skep.control.access.Permission;
 import org.skep.control.plugin.ServiceOptions;
 import org.skep.images.SwarmBuilds;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.shell.commands.completion.StackNames;
 import picocli.CommandLine.Command;
@@ -59,6 +61,9 @@ public final class StackDiff implements ShellCommand {
     @Option(names = "--prune", description = "Also show what \"stack deploy --prune\" would remove")
     private boolean prune;
 
+    @Mixin
+    private ListOptions options = new ListOptions();
+
     private final Control control;
     private final ServiceOptions serviceOptions;
     private final List<SwarmBuilds> builds;
@@ -86,6 +91,9 @@ public final class StackDiff implements ShellCommand {
         List<ServiceSpec> services = imageOptions.resolveImages(StackSpecs.services(project), control, session);
         StackSpec spec = StackSpecs.of(project, StackImages.withSources(services, control, builds));
         // rehearse() is a dry run of the deploy.
-        return StackChanges.diffOutcome(control.stacks().rehearse(stack, spec, prune));
+        List<StackChange> changes = control.stacks().rehearse(stack, spec, prune);
+        return options.format().isEmpty() && !options.quiet()
+                ? StackChanges.diffOutcome(changes)
+                : StackChanges.table(changes, options);
     }
 }

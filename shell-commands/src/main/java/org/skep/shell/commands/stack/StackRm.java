@@ -13,11 +13,13 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.TimeoutOption;
 import org.skep.api.stack.StackSource;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
@@ -29,7 +31,6 @@ import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.progress.ServiceWaiter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code stack rm}: removes stacks with all their objects except volumes. */
@@ -47,10 +48,11 @@ public final class StackRm implements ShellCommand {
             completionCandidates = StackNames.class)
     private List<String> stacks;
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the tasks to stop")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
 
     @Mixin
     private IfExistsOption ifExists = new IfExistsOption();
@@ -88,8 +90,14 @@ public final class StackRm implements ShellCommand {
             session.out().flush();
             return Outcome.done();
         });
-        if (!detach) {
-            new ServiceWaiter(control, clock, Optional.empty()).awaitRemoved(removed, session);
+        if (!detach.isSet()) {
+            try {
+                timeout.await("the tasks to stop", "node ps", () -> new ServiceWaiter(control, clock, Optional.empty())
+                        .awaitRemoved(removed, session));
+            } catch (SkepException e) {
+                // The outcome may have the errors of other stacks.
+                return new Outcome.Several(List.of(outcome), List.of(e));
+            }
         }
         return outcome;
     }

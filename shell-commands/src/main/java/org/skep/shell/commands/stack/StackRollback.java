@@ -44,6 +44,9 @@ public final class StackRollback implements ShellCommand {
             converter = RevisionConverter.class)
     private Long revision;
 
+    @Option(names = "--dry-run", description = "Show the changes without applying them")
+    private boolean dryRun;
+
     @Mixin
     private WaitOptions waitOptions = new WaitOptions();
 
@@ -63,7 +66,10 @@ public final class StackRollback implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         OptionalLong target = revision == null ? OptionalLong.empty() : OptionalLong.of(revision);
-        List<StackChange> changes = control.stacks().rollback(stack, target, Requesters.of(session));
+        List<StackChange> changes = control.stacks().rollback(stack, target, Requesters.of(session), dryRun);
+        if (dryRun) {
+            return StackChanges.diffOutcome(changes);
+        }
         return StackChanges.printAndWait(
                 stack, changes, waitOptions, session, quiet -> new StackConvergence(control, clock, session)
                         .await(stack, StackConvergence.goals(changes), quiet));

@@ -14,7 +14,8 @@ public final class PassphraseOption {
     @Option(
             names = "--passphrase-file",
             paramLabel = "FILE|-",
-            description = "File whose first line is the passphrase (default: prompt, or read standard input)")
+            description =
+                    "File whose first line is the passphrase of the backup file (default: prompt, or read standard input)")
     private String file = "";
 
     Passphrase get(Session session) throws InterruptedException {

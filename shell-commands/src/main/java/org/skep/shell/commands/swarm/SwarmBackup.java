@@ -1,6 +1,7 @@
 package org.skep.shell.commands.swarm;
 
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -20,7 +21,10 @@ import org.skep.shell.feature.Features;
 import org.skep.store.backup.Backup;
 import org.skep.store.backup.BackupFile;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,6 +34,7 @@ import picocli.CommandLine.Parameters;
 @Needs(Permission.MANAGE_SWARM)
 @Command(
         name = "backup",
+        modelTransformer = SwarmBackup.HideListOptions.class,
         description = {
             "Back up the whole swarm to a backup target, or its state to an encrypted file",
             "The backup includes the swarm's secrets and its CA."
@@ -42,9 +47,8 @@ public final class SwarmBackup implements ShellCommand {
     @Mixin
     private PassphraseOption passphraseOption = new PassphraseOption();
 
-    @Option(
-            names = "--check",
-            description = "Verify an existing backup and print a summary of it, without writing anything")
+    /** The earlier form of {@code backup check}. */
+    @Option(names = "--check", hidden = true)
     private boolean check;
 
     @Mixin
@@ -73,7 +77,7 @@ public final class SwarmBackup implements ShellCommand {
             return features.call(TargetBackups.class, "swarm backup --target", backups -> backups.run(target, session));
         }
         if (check) {
-            return Outcome.text(describe(read(session, file, passphraseOption)));
+            return BackupCheck.check(session, file, passphraseOption);
         }
         Backup backup = control.backups().take(nodeConfig.hostname(), nodeConfig.version());
         // seal() encrypts the backup with the passphrase.
@@ -94,5 +98,18 @@ public final class SwarmBackup implements ShellCommand {
     static String describe(Backup backup) {
         return "Backup taken on " + backup.madeBy() + " at " + backup.madeAt().truncatedTo(ChronoUnit.SECONDS) + ": "
                 + backup.summary();
+    }
+
+    /** Hides the flags that apply only to the hidden {@code --list} and {@code --status}. */
+    static final class HideListOptions implements IModelTransformer {
+        @Override
+        public CommandSpec transform(CommandSpec spec) {
+            for (String name : List.of("--format", "--quiet", "--no-trunc")) {
+                OptionSpec option = spec.findOption(name);
+                spec.remove(option);
+                spec.addOption(OptionSpec.builder(option).hidden(true).build());
+            }
+            return spec;
+        }
     }
 }

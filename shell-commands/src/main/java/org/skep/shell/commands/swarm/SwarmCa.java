@@ -8,9 +8,11 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.TimeoutOption;
 import org.skep.control.Clusters;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
@@ -25,6 +27,7 @@ import org.skep.shell.commands.progress.ProgressLine;
 import org.skep.shell.commands.progress.WaitLoop;
 import org.skep.shell.commands.value.DurationConverter;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -60,10 +63,11 @@ public final class SwarmCa implements ShellCommand {
     @Option(names = "--ca-key", paramLabel = "FILE", description = "PEM-formatted root CA key to use")
     private String keyFile;
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the root rotation to converge")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
 
     @Option(
             names = {"-q", "--quiet"},
@@ -89,10 +93,10 @@ public final class SwarmCa implements ShellCommand {
         UnsupportedFlags.reject(command, UNSUPPORTED_FLAGS);
         if (rotate) {
             rotate(session);
-            if (detach) {
+            if (detach.isSet()) {
                 return Outcome.done();
             }
-            await(session);
+            timeout.await("the rotation of the CA", "info", () -> await(session));
         } else {
             requireRotate("--cert-expiry", certExpiry);
             requireRotate("--ca-cert", certificateFile);

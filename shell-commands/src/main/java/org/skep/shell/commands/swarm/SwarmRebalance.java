@@ -10,10 +10,12 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.TimeoutOption;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -52,10 +54,11 @@ public final class SwarmRebalance implements ShellCommand {
             converter = ParallelismConverter.class)
     private int maxParallel = 1;
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the tasks to move")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
 
     @Mixin
     private ListOptions options = new ListOptions();
@@ -89,8 +92,10 @@ public final class SwarmRebalance implements ShellCommand {
                 .collect(Collectors.toMap(
                         Node::getId, node -> node.getDescription().getHostname()));
         Function<Move, String> taskNameOf = move -> taskNamesById.getOrDefault(move.getTask(), move.getTask());
-        if (!dryRun && !detach && !moves.isEmpty()) {
-            new RebalanceProgress(control, session, moves, taskNameOf).await();
+        if (!dryRun && !detach.isSet() && !moves.isEmpty()) {
+            timeout.await(
+                    "the tasks to move", "service ls", () -> new RebalanceProgress(control, session, moves, taskNameOf)
+                            .await());
         }
         return Outcome.table(
                 List.of(

@@ -93,7 +93,11 @@ public final class SwarmRestore implements ShellCommand {
     }
 
     private Outcome restoreFromTarget(Session session) throws InterruptedException {
-        var request = new TargetRestores.Request(target, passphrase.file(), dryRun, force);
+        // --passphrase-file is the earlier name of --password-file.
+        String passwordFile = target.access().passwordFile().isEmpty()
+                ? passphrase.file()
+                : target.access().passwordFile();
+        var request = new TargetRestores.Request(target, passwordFile, dryRun, force);
         TargetRestores.SwarmCreator creator = state -> {
             createSwarm(state, "State restored").forEach(session.out()::println);
             session.out().flush();

@@ -16,8 +16,11 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.shell.commands.completion.BackupTargetNames;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.completion.VolumeNames;
+import org.skep.shell.commands.feature.RetentionOptions;
+import org.skep.shell.commands.value.DurationConverter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -25,7 +28,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code volume update}: changes the relocation policy, or the data that tasks use. */
+/** {@code volume update}: changes the relocation policy, the backup settings, or the data that tasks use. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("volume update")
 @Needs(Permission.MANAGE_VOLUMES)
@@ -53,6 +56,41 @@ public final class VolumeUpdate implements ShellCommand {
             description = "Use the data that this node has, and restart the tasks there")
     private String node;
 
+    @Option(
+            names = "--backup-target",
+            paramLabel = "TARGET",
+            completionCandidates = BackupTargetNames.class,
+            description = "Target of the volume's own backups")
+    private String backupTarget;
+
+    @Option(
+            names = "--backup-mode",
+            paramLabel = "MODE",
+            description = "'live', or 'stop' to stop the volume's tasks during a backup")
+    private String backupMode;
+
+    @Option(
+            names = "--backup-before",
+            paramLabel = "COMMAND",
+            description = "Shell command to run in the volume's task before a backup, such as a dump; '' for none")
+    private String backupBefore;
+
+    @Option(
+            names = "--backup-verify",
+            paramLabel = "COMMAND",
+            description = "Shell command that must succeed on a restored copy in a restore test; '' for none")
+    private String backupVerify;
+
+    @Option(
+            names = "--backup-timeout",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Time limit of a backup (default 1h in mode stop, otherwise 24h)")
+    private com.google.protobuf.Duration backupTimeout;
+
+    @Option(names = "--backup-exclude", description = "Leave the volume out of backups of the whole swarm")
+    private Boolean backupExclude;
+
     @Spec
     private CommandSpec command;
 
@@ -68,8 +106,25 @@ public final class VolumeUpdate implements ShellCommand {
         if (startEmpty && node != null) {
             throw new ParameterException(command.commandLine(), "--start-empty conflicts with --use-node");
         }
-        if (!startEmpty && node == null && relocate == null) {
-            throw new ParameterException(command.commandLine(), "specify --relocate, --start-empty or --use-node");
+        VolumeBackupSettings backup = new VolumeBackupSettings(
+                backupTarget,
+                backupMode,
+                backupBefore,
+                backupTimeout,
+                backupVerify,
+                backupExclude,
+                new RetentionOptions());
+        boolean changesPlacement = startEmpty || node != null || relocate != null;
+        if (!changesPlacement && !backup.isSet()) {
+            throw new ParameterException(
+                    command.commandLine(), "specify --relocate, --start-empty, --use-node or a --backup flag");
+        }
+        if (backup.isSet()) {
+            Volume volume = control.volumes().get(reference);
+            backup.save(control, volume, Optional.empty(), Optional.empty());
+            if (!changesPlacement) {
+                return Outcome.text(Names.of(volume));
+            }
         }
         UpdateVolumeRequest.Builder request = UpdateVolumeRequest.newBuilder().setReference(reference);
         Optional.ofNullable(relocate).ifPresent(request::setRelocate);

@@ -49,8 +49,15 @@ class EveryFieldTest {
             --rollback-failure-action continue --rollback-order start-first --rollback-max-wait 2m""";
 
     /** Flags that do not change the spec, or that conflict with other flags. */
-    private static final Set<String> EXCLUDED_FLAGS =
-            Set.of("--detach", "--quiet", "--mode", "--max-concurrent", "--no-healthcheck");
+    private static final Set<String> EXCLUDED_FLAGS = Set.of(
+            "--detach",
+            "--wait",
+            "--timeout",
+            "--if-not-exists",
+            "--quiet",
+            "--mode",
+            "--max-concurrent",
+            "--no-healthcheck");
 
     private final ServiceFlagRunner lines = new ServiceFlagRunner();
 

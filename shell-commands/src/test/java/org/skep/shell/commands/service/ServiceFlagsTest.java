@@ -62,9 +62,10 @@ class ServiceFlagsTest {
             with-registry-auth workdir""";
 
     /** Flags that Docker does not have. */
-    private static final String SKEP_FLAGS = "placement-strategy privileged rollback-max-wait update-max-wait";
+    private static final String SKEP_FLAGS =
+            "placement-strategy privileged rollback-max-wait timeout update-max-wait wait";
 
-    private static final String SKEP_CREATE_FLAGS = SKEP_FLAGS + " depends-on device host-namespace";
+    private static final String SKEP_CREATE_FLAGS = SKEP_FLAGS + " depends-on device host-namespace if-not-exists";
 
     private static final String SKEP_UPDATE_FLAGS =
             SKEP_FLAGS + " depends-on-add depends-on-rm device-add device-rm host-namespace-add host-namespace-rm";

@@ -189,6 +189,15 @@ class StackCommandsTest {
                 .isEqualTo(expected);
         assertThat(printed(new StackDiff(control, List::of, List.of()), "--resolve-image", "never", "shop"))
                 .isEqualTo(expected);
+        assertThat(printed(
+                        new StackDiff(control, List::of, List.of()),
+                        "--format",
+                        "table",
+                        "--resolve-image",
+                        "never",
+                        "shop"))
+                .containsPattern(
+                        "shop_web +service +update +true +image nginx:1 -> nginx:2\nshop_old +service +remove +false");
         assertThat(control.stacks.calls).containsOnly("rehearse shop");
     }
 
@@ -307,6 +316,8 @@ class StackCommandsTest {
     void rollsBackAndRemovesStack() {
         control.stacks.changes.add(change(Action.REMOVE, "service", "shop_web"));
 
+        assertThat(printed(new StackRollback(control, CLOCK), "--dry-run", "shop"))
+                .isEqualTo("- service shop_web");
         assertThat(printed(new StackRollback(control, CLOCK), "-d", "shop", "--to", "3"))
                 .isEqualTo("Removing service shop_web");
         printed(new StackRm(control, CLOCK), "shop");

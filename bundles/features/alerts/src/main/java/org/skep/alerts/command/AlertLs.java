@@ -7,6 +7,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.alerts.state.AlertStatus;
 import org.skep.api.command.Column;
+import org.skep.api.command.ColumnFilter;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
@@ -36,6 +37,9 @@ public final class AlertLs implements ShellCommand {
     @Mixin
     private ListOptions options = new ListOptions();
 
+    @Mixin
+    private ColumnFilter filter = new ColumnFilter();
+
     private final Swarm swarm;
 
     @Activate
@@ -45,6 +49,6 @@ public final class AlertLs implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return Outcome.table(COLUMNS, AlertStatus.all(swarm.view(), swarm.now()), options);
+        return Outcome.table(COLUMNS, filter.apply(COLUMNS, AlertStatus.all(swarm.view(), swarm.now())), options);
     }
 }

@@ -127,7 +127,9 @@ public final class NotifierCreate implements ShellCommand {
         String prefix = "cannot create notifier " + notifier.name();
         if (tx.get(Notifier.TYPE, notifier.name()).isPresent()) {
             throw SkepException.state(
-                    "NOTIFIER_NAME_TAKEN", prefix + ": the name is in use", "remove the notifier with 'notifier rm'");
+                    "NOTIFIER_NAME_TAKEN",
+                    prefix + ": the name is in use",
+                    "change the notifier with 'notifier update'");
         }
         if (tx.resources(Notifier.TYPE).size() >= MAX_NOTIFIERS) {
             throw SkepException.state(
@@ -154,7 +156,7 @@ public final class NotifierCreate implements ShellCommand {
                 "the types are " + String.join(", ", channels.types()));
     }
 
-    private static SecretValue readSecret(Session session, String label, String argument) throws InterruptedException {
+    static SecretValue readSecret(Session session, String label, String argument) throws InterruptedException {
         String value = argument.equals("-") ? session.secret("Enter " + label + ": ") : argument;
         if (value.isBlank() || value.length() > MAX_SECRET_LENGTH) {
             throw SkepException.user(

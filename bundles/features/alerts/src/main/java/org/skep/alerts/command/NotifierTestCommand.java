@@ -70,14 +70,14 @@ public final class NotifierTestCommand implements ShellCommand {
         String sent = "Sent a test message to " + name;
         return notifier.enabled()
                 ? Outcome.text(sent)
-                : Outcome.text(sent, "The notifier is disabled. To enable it, remove it and create it again.");
+                : Outcome.text(sent, "The notifier is disabled. To enable it, run 'notifier update'.");
     }
 
     private SkepException failure(String reason) {
         return SkepException.external(
                 "NOTIFICATION_FAILED",
                 "cannot send a test message to notifier " + name + ": " + reason,
-                "check the receiver; to change the URL or the key, remove the notifier and create it again",
+                "check the receiver; to change the URL or the key, run 'notifier update'",
                 null);
     }
 }

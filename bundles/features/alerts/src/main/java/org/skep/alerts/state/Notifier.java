@@ -47,6 +47,11 @@ public record Notifier(
         return disabledReason.isEmpty();
     }
 
+    /** Also enables the notifier, because the old credentials may be the reason why it is disabled. */
+    public Notifier withCredentials(SecretValue newUrl, Optional<SecretValue> newKey) {
+        return new Notifier(id, name, type, newUrl, newKey, stack, Optional.empty(), releasesSince);
+    }
+
     public Notifier disabled(String reason) {
         return new Notifier(id, name, type, url, key, stack, Optional.of(reason), releasesSince);
     }

@@ -134,6 +134,20 @@ class CommandsTest {
     }
 
     @Test
+    void updateKeepsTheOtherCredentialAndEnablesTheNotifier() throws Exception {
+        create("ops", "ntfy", receiver.url().reveal());
+        Notifier before = Notifier.named(swarm.view(), "ops");
+        swarm.swarm().update(tx -> tx.put(Notifier.TYPE, "ops", before.disabled("HTTP status 403")));
+
+        run(new NotifierUpdate(swarm.swarm(), channels), "ops", "--key", "tk_2");
+        run(new NotifierTestCommand(swarm.swarm(), channels), "ops");
+
+        assertThat(receiver.requests().get(0).header("Authorization")).isEqualTo("Bearer tk_2");
+        assertThat(list(new NotifierLs(swarm.swarm()))).containsExactly("ops|ntfy||Ready|0|");
+        assertThat(Notifier.named(swarm.view(), "ops").id()).isEqualTo(before.id());
+    }
+
+    @Test
     void repeatsCreationAndRemoval() throws Exception {
         for (String topic : List.of("first", "first", "second")) {
             run(

@@ -79,8 +79,7 @@ public final class BackupTargetForget implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         if (prefixes.contains("")) {
-            throw SkepException.user(
-                    "INVALID_ARGUMENT", "a backup ID is empty", "\"swarm backup --list\" shows the IDs");
+            throw SkepException.user("INVALID_ARGUMENT", "a backup ID is empty", "\"backup ls\" shows the IDs");
         }
         requireIdle();
         Target target = disk.target(new BackupTargets(store.localView()).get(name));
@@ -115,7 +114,7 @@ public final class BackupTargetForget implements ShellCommand {
                     ErrorCodes.IN_USE,
                     "cannot delete backups in target " + name
                             + " during a backup, a restore test, a restore or a rehearsal",
-                    "\"swarm backup --status\" shows the operations");
+                    "\"backup status\" shows the operations");
         }
     }
 

@@ -12,9 +12,11 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.TimeoutOption;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
@@ -49,6 +51,7 @@ import org.skep.shell.feature.Features;
 import org.skep.store.View;
 import org.skep.store.backup.Backup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -74,10 +77,7 @@ public final class StackRestore implements ShellCommand {
             description = "Backup target (default: the target of the newest backup)")
     private String targetName = "";
 
-    @Option(
-            names = "--backup",
-            paramLabel = "ID",
-            description = "Backup from \"swarm backup --list\" (default: the newest)")
+    @Option(names = "--backup", paramLabel = "ID", description = "Backup from \"backup ls\" (default: the newest)")
     private String backupId = "";
 
     @Option(
@@ -88,10 +88,11 @@ public final class StackRestore implements ShellCommand {
     @Option(names = "--dry-run", description = "Show the changes without applying them")
     private boolean dryRun;
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Do not wait for the volumes and services")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
 
     private final Swarm swarm;
     private final ManagerStore store;
@@ -147,7 +148,7 @@ public final class StackRestore implements ShellCommand {
             throw SkepException.user(
                     ErrorCodes.NOT_FOUND,
                     backup + " has no stack " + stack,
-                    "choose an earlier backup from \"swarm backup --list\" with --backup");
+                    "choose an earlier backup from \"backup ls\" with --backup");
         }
         Backup objects = new RestoredState(backup).forStack(stack, name, store.localView());
         List<String> lines = describe(backup, objects, session);
@@ -167,12 +168,14 @@ public final class StackRestore implements ShellCommand {
         List<StackChange> changes = control.backups().restoreStack(stack, objects, false, Requesters.of(session));
         StackChanges.printWarnings(changes, session);
         StackChanges.progressLines(changes).forEach(line -> progress.show("", line));
-        if (detach) {
+        if (detach.isSet()) {
             return Outcome.done();
         }
         // This manager's copy has the change after this call.
         swarm.view();
-        new RestoreWaiter(swarm, store, stack, progress, poller).await(volumes);
+        timeout.await("the restore of stack " + stack, "stack ps " + stack, () -> new RestoreWaiter(
+                        swarm, store, stack, progress, poller)
+                .await(volumes));
         changes.stream().filter(StackChange::hasAfter).forEach(this::requireInEffect);
         return Outcome.text("Stack " + stack + " is restored to " + backup);
     }

@@ -26,8 +26,8 @@ import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.shell.commands.feature.TargetBackupOptions;
 import org.skep.shell.commands.feature.TargetBackups;
 
-/** {@code swarm backup} with {@code --target} or {@code --status}. */
-@Component
+/** {@code swarm backup --target}, and the code of {@code backup status} and {@code backup ls}. */
+@Component(service = {TargetBackups.class, SwarmBackupToTarget.class})
 public final class SwarmBackupToTarget implements TargetBackups {
 
     private static final List<Column<LossReport.Line>> STATUS_COLUMNS = List.of(
@@ -65,20 +65,24 @@ public final class SwarmBackupToTarget implements TargetBackups {
                     (options.status() ? "--status" : "--list") + " cannot be combined with the flags of a backup",
                     "");
         }
-        SwarmView view = swarm.view();
         if (options.status()) {
-            return status(
-                    new LossReport(store.localView(), view, inspector.inspect(store.localView(), view)),
-                    options.listOptions());
+            return status(report(), options.listOptions());
         }
-        String target = targetName(options.target(), view);
-        return options.list()
-                ? list(
-                        disk.target(new BackupTargets(store.localView()).get(target))
-                                .backups(),
-                        options.listOptions())
-                : new JobRequest(swarm, store, queries, new Job(Job.Kind.BACKUP, target), options.schedule())
-                        .run(options.retention(), session);
+        if (options.list()) {
+            return list(options.target(), options.listOptions());
+        }
+        Job job = new Job(Job.Kind.BACKUP, targetName(options.target(), swarm.view()));
+        return new JobRequest(swarm, store, queries, job, options.schedule()).run(options.retention(), session);
+    }
+
+    LossReport report() throws InterruptedException {
+        SwarmView view = swarm.view();
+        return new LossReport(store.localView(), view, inspector.inspect(store.localView(), view));
+    }
+
+    Outcome list(String target, ListOptions options) throws InterruptedException {
+        String name = targetName(target, swarm.view());
+        return list(disk.target(new BackupTargets(store.localView()).get(name)).backups(), options);
     }
 
     /** The default is the target of the newest backup. */
@@ -93,7 +97,7 @@ public final class SwarmBackupToTarget implements TargetBackups {
                 : requested;
     }
 
-    private static Outcome status(LossReport report, ListOptions options) {
+    static Outcome status(LossReport report, ListOptions options) {
         Outcome table = Outcome.table(STATUS_COLUMNS, report.lines(), options);
         return options.format().isEmpty() && !options.quiet()
                 ? new Outcome.Several(List.of(table, Outcome.text(""), new Outcome.Text(report.jobs())), List.of())

@@ -33,6 +33,7 @@ import org.skep.protocol.DeletionRules;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.shell.commands.Confirmation;
+import org.skep.shell.commands.feature.TargetAccessOptions;
 import org.skep.shell.commands.feature.TargetRestoreOptions;
 import org.skep.shell.commands.feature.TargetRestores;
 import org.skep.shell.commands.listing.DecimalSize;
@@ -40,7 +41,7 @@ import org.skep.store.backup.Backup;
 import org.skep.volumes.restic.TargetSyntax;
 
 /** {@code swarm restore --repository}. */
-@Component
+@Component(service = {TargetRestores.class, SwarmRestoreFromTarget.class})
 public final class SwarmRestoreFromTarget implements TargetRestores {
 
     private static final int MAX_FILE_BYTES = 64 << 10;
@@ -74,10 +75,10 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
         if (options.nodes() < 1) {
             throw SkepException.user("INVALID_ARGUMENT", "invalid --nodes " + options.nodes(), "use 1 or more");
         }
-        StoredBackupTarget access = access(request, session);
         if (options.list()) {
-            return SwarmBackupToTarget.list(disk.target(access).backups(), new ListOptions());
+            return list(options.access(), request.passwordFile(), new ListOptions(), session);
         }
+        StoredBackupTarget access = access(options.access(), request.passwordFile(), session);
         if (isInSwarm()) {
             resume(request);
         } else {
@@ -86,28 +87,35 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
         if (request.dryRun() || options.detach()) {
             return Outcome.done();
         }
-        new RestoreWaiter(swarm, store, StackMembers.ANY_STACK, new ProgressLines(session), Poller.REAL_TIME)
-                .await(PendingVolume.all(store.localView()));
+        options.timeout().await("the restore", "service ls", () -> new RestoreWaiter(
+                        swarm, store, StackMembers.ANY_STACK, new ProgressLines(session), Poller.REAL_TIME)
+                .await(PendingVolume.all(store.localView())));
         return Outcome.text(
                 options.rehearse()
                         ? "The rehearsal is running. To end it, run \"swarm leave --force\" on its nodes, and delete their volumes."
                         : "The swarm is restored, and its services are running.");
     }
 
+    Outcome list(TargetAccessOptions target, String passwordFile, ListOptions options, Session session)
+            throws InterruptedException {
+        return SwarmBackupToTarget.list(
+                disk.target(access(target, passwordFile, session)).backups(), options);
+    }
+
     private boolean isInSwarm() {
         return localNode.membership().state() != org.skep.control.Swarm.State.INACTIVE;
     }
 
-    private StoredBackupTarget access(Request request, Session session) throws InterruptedException {
-        TargetRestoreOptions options = request.options();
+    private StoredBackupTarget access(TargetAccessOptions options, String passwordFile, Session session)
+            throws InterruptedException {
         BackupTarget target = BackupTarget.newBuilder()
                 .setRepository(options.repository())
                 .putAllOptions(TargetSyntax.options(options.resticOptions()))
                 .build();
         TargetSyntax.validate(target);
-        byte[] password = request.passwordFile().isEmpty()
+        byte[] password = passwordFile.isEmpty()
                 ? session.secret("Password of the backup target: ").getBytes(StandardCharsets.UTF_8)
-                : session.read(request.passwordFile(), MAX_FILE_BYTES);
+                : session.read(passwordFile, MAX_FILE_BYTES);
         StoredBackupTarget.Builder access = StoredBackupTarget.newBuilder().setTarget(target);
         if (!options.envFile().isEmpty()) {
             access.putAllVariables(
@@ -115,7 +123,7 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
         }
         Target opened = disk.target(access.build()).withPassword(password);
         // After a correct first line, the rest of the input is the answer to the confirmation.
-        if (request.passwordFile().isEmpty() && !session.typed() && !opened.acceptsPassword()) {
+        if (passwordFile.isEmpty() && !session.typed() && !opened.acceptsPassword()) {
             session.err().println("The first line is not the password. Reading the rest of standard input.");
             session.err().flush();
             String rest = new String(session.read("-", MAX_FILE_BYTES), StandardCharsets.UTF_8);

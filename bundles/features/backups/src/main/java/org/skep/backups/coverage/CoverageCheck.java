@@ -41,10 +41,12 @@ public final class CoverageCheck implements SwarmCheck {
         if (data.isEmpty() || state.services().size() + state.volumes().size() == 0) {
             return List.of();
         }
-        return List.of(Finding.warning(
-                "no usable backup contains: " + String.join("; ", data.subList(0, Math.min(MAX_LISTED, data.size())))
-                        + (data.size() > MAX_LISTED ? "; and " + (data.size() - MAX_LISTED) + " more" : ""),
-                "The data is lost if its hosts fail.",
-                "Run \"swarm backup --target NAME --schedule @daily\", with a target of \"backup-target ls\"."));
+        return List.of(
+                Finding.warning(
+                        "no usable backup contains: "
+                                + String.join("; ", data.subList(0, Math.min(MAX_LISTED, data.size())))
+                                + (data.size() > MAX_LISTED ? "; and " + (data.size() - MAX_LISTED) + " more" : ""),
+                        "The data is lost if its hosts fail.",
+                        "Run \"swarm backup --target NAME\" and \"backup schedule @daily\", with a target of \"backup-target ls\"."));
     }
 }

@@ -180,8 +180,8 @@ public record DataInventory(View view) {
                         .anyMatch(DATABASE.asPredicate());
         return unsafe
                 ? Optional.of("volume " + name
-                        + " looks like a database, and a copy of changing files may be unusable; run \"volume backup "
-                        + name + " --save --mode stop\", or set a dump command with --before")
+                        + " looks like a database, and a copy of changing files may be unusable; run \"volume update "
+                        + name + " --backup-mode stop\", or set a dump command with --backup-before")
                 : Optional.empty();
     }
 }

@@ -69,7 +69,10 @@ public record LossReport(View state, SwarmView plugin, Findings findings) {
                         describe(saved) + (hasFailed(saved.target()) ? "; the last backup or restore test FAILED" : ""),
                         hasFailed(saved.target())))
                 .orElse(new Line(
-                        STATE, Cell.State.BAD, "Everything", "run \"swarm backup --target NAME --schedule @daily\""));
+                        STATE,
+                        Cell.State.BAD,
+                        "Everything",
+                        "run \"swarm backup --target NAME\" and \"backup schedule @daily\""));
     }
 
     private Line volumeLine(Volume volume, Optional<Findings.Contents> backup) {
@@ -137,16 +140,21 @@ public record LossReport(View state, SwarmView plugin, Findings findings) {
                 + (saved.repository().startsWith("/") ? ", if " + saved.repository() + " outlives the hosts" : "");
     }
 
-    /** Returns a sentence for each job that has a schedule or a result. */
-    public List<String> jobs() {
+    /** Returns the jobs that have a schedule, a run or a result, and the restore test of the newest backup. */
+    public Set<Job> knownJobs() {
         Set<Job> jobs = new TreeSet<>(Comparator.comparing(Job::key));
         plugin.resources(Job.SETTINGS)
                 .forEach(settings -> jobs.add(settings.value().job()));
         plugin.resources(Job.RUN).forEach(run -> jobs.add(run.value().job()));
         plugin.resources(Job.RESULT).forEach(result -> jobs.add(result.value().job()));
         SavedState.newest(plugin).ifPresent(saved -> jobs.add(new Job(Job.Kind.VERIFY, saved.target())));
+        return jobs;
+    }
+
+    /** Returns a sentence for each job that has a schedule or a result. */
+    public List<String> jobs() {
         List<String> sentences = new ArrayList<>();
-        jobs.forEach(job -> sentences.add("The " + lastRun(job) + ". " + nextRun(job) + "."));
+        knownJobs().forEach(job -> sentences.add("The " + lastRun(job) + ". " + nextRun(job) + "."));
         if (!findings.heldBackups().isEmpty()) {
             sentences.add("These backups from before a restore stay until \"backup-target forget\" names them: "
                     + String.join(", ", findings.heldBackups()) + ".");
@@ -160,7 +168,7 @@ public record LossReport(View state, SwarmView plugin, Findings findings) {
                 .orElse(job + " has no result yet");
     }
 
-    private String nextRun(Job job) {
+    public String nextRun(Job job) {
         if (plugin.restoreMode() != RestoreMode.NONE) {
             return "Schedules do not run during a restore or a rehearsal";
         }

@@ -137,8 +137,8 @@ final class BackupWriter {
             throw SkepException.state(
                     "VOLUME_ON_SEVERAL_NODES",
                     "several nodes have their own data",
-                    "put {{.Task.Slot}} or {{.Node.Hostname}} in the volume's name, or run \"volume backup " + name
-                            + " --save --exclude\"");
+                    "put {{.Task.Slot}} or {{.Node.Hostname}} in the volume's name, or run \"volume update " + name
+                            + " --backup-exclude\"");
         }
         volumeRuns.backUp(volume, run -> addSnapshot(volume, run));
     }

@@ -99,8 +99,8 @@ final class VolumeRuns {
             context.showWaiting("Waiting for " + unfinished.get(0));
             poll();
         }
-        unfinished.forEach(operation -> context.fail(operation
-                + " did not finish before the next backup; \"volume backup --cancel\" ends the volume's operation"));
+        unfinished.forEach(operation -> context.fail(
+                operation + " did not finish before the next backup; \"volume cancel\" ends the volume's operation"));
         unfinished.clear();
     }
 

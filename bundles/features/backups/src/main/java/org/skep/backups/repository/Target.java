@@ -188,7 +188,7 @@ public class Target {
                     location() + " has no backup " + (prefix.isEmpty() ? "of the swarm" : prefix),
                     backups.isEmpty()
                             ? "use the location of a target that \"swarm backup --target\" has written to"
-                            : "--list shows the backups");
+                            : "\"backup ls\" shows the backups");
         }
         // The newest backup may be of an empty swarm that was created after the loss.
         if (matches.stream()
@@ -202,7 +202,7 @@ public class Target {
                             + (prefix.isEmpty()
                                     ? " has backups of several swarms"
                                     : " has several backups that match " + prefix),
-                    "choose a backup with --backup; --list shows the backups");
+                    "choose a backup with --backup; \"backup ls\" shows the backups");
         }
         return matches.get(matches.size() - 1);
     }

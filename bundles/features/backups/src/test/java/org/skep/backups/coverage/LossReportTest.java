@@ -82,7 +82,7 @@ class LossReportTest {
                                 STATE,
                                 Cell.State.BAD,
                                 "Everything",
-                                "run \"swarm backup --target NAME --schedule @daily\""),
+                                "run \"swarm backup --target NAME\" and \"backup schedule @daily\""),
                         new Line(VOLUME, Cell.State.BAD, "Everything", "not in a backup yet"));
 
         String loss = backUp();

@@ -78,7 +78,7 @@ public final class SimulatedTarget extends Target {
         return String.valueOf(saved);
     }
 
-    /** Returns the lines of {@code swarm backup --status}. */
+    /** Returns the lines of {@code backup status}. */
     public List<LossReport.Line> status() throws InterruptedException {
         SwarmView view = swarm.plugin.localView();
         BackupInspector inspector =

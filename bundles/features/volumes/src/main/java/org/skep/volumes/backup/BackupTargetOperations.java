@@ -154,11 +154,11 @@ public record BackupTargetOperations(ManagerStore store) implements ControlMetho
                 throw SkepException.state(
                         ErrorCodes.IN_USE,
                         "backup target " + name + " is in use by these volumes: " + String.join(", ", volumes),
-                        "run \"volume backup --no-schedule VOLUME\" first, or use --force");
+                        "run \"backup unschedule --volume VOLUME\" first, or use --force");
             }
             if (!force) {
-                requireNoSchedule(tx, name, "backup", "swarm backup --target");
-                requireNoSchedule(tx, name, "verify", "backup-target verify");
+                requireNoSchedule(tx, name, "backup", "backup unschedule --target");
+                requireNoSchedule(tx, name, "verify", "backup unschedule --verify --target");
             }
             tx.delete(Kind.SECRET, secret.getId());
             return null;
@@ -173,7 +173,7 @@ public record BackupTargetOperations(ManagerStore store) implements ControlMetho
             throw SkepException.state(
                     ErrorCodes.IN_USE,
                     "backup target " + target + " is in use by a schedule",
-                    "run \"" + command + " " + target + " --no-schedule\" first, or use --force");
+                    "run \"" + command + " " + target + "\" first, or use --force");
         }
     }
 

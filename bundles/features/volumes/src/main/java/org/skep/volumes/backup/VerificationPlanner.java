@@ -87,7 +87,7 @@ record VerificationPlanner(View view, Volume volume, Node node) {
                     "VERIFY_COMMAND_FAILED",
                     "cannot choose an image for the verify command: no service"
                             + (stack.isEmpty() ? "" : " of stack " + stack) + " mounts the volume",
-                    "deploy the service, or run \"volume backup " + Names.of(volume) + " --save --verify ''\"");
+                    "deploy the service, or run \"volume update " + Names.of(volume) + " --backup-verify ''\"");
         }
         List<Task> writers = tasks.stream()
                 .filter(task -> !mounts(task).stream().allMatch(Mount::getReadonly))

@@ -273,7 +273,7 @@ public final class VolumeBackupOperations implements ControlMethods {
             throw SkepException.state(
                     ErrorCodes.VOLUME_BUSY,
                     "volume " + Names.of(volume) + " is busy: a " + BackupRuns.noun(active) + " is in progress",
-                    "try again when it has finished, or end it with \"volume backup --cancel\"");
+                    "try again when it has finished, or end it with \"volume cancel\"");
         });
         VolumeLease.requireIdle(volume);
         Volume queued = BackupRuns.queue(volume, run, clock.instant());

@@ -6,8 +6,8 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
+import org.skep.api.command.TimeoutOption;
 import org.skep.control.Control;
-import org.skep.control.LeaderStub;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
@@ -19,11 +19,11 @@ import org.skep.shell.commands.progress.WaitLoop;
 record BackupRunWaiter(Control control, Session session, Volume volume) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    /** Prints the ID of the snapshot. Ctrl-C cancels the run. */
-    Outcome await(VolumeBackupRun queued) throws InterruptedException {
+    /** Prints the ID of the snapshot. Ctrl-C cancels the run, but a timeout does not. */
+    Outcome await(VolumeBackupRun queued, TimeoutOption timeout) throws InterruptedException {
         VolumeBackupRun run;
         try {
-            run = poll(queued);
+            run = timeout.call("volume " + Names.of(volume), "volume inspect " + Names.of(volume), () -> poll(queued));
         } catch (InterruptedException e) {
             cancel();
             throw e;
@@ -80,7 +80,7 @@ record BackupRunWaiter(Control control, Session session, Volume volume) {
 
     private void cancel() {
         try {
-            control.leader().call(leader -> leader.cancelVolumeBackup(LeaderStub.reference(volume.getId())));
+            VolumeCancel.cancel(control, volume);
         } catch (SkepException e) {
             session.err().println("WARNING! The operation was not cancelled: " + e.getMessage());
         }

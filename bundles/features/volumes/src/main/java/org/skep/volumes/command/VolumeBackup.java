@@ -1,17 +1,18 @@
 package org.skep.volumes.command;
 
-import java.util.stream.Collectors;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.TimeoutOption;
 import org.skep.control.Control;
-import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.DeletionRules;
@@ -21,47 +22,48 @@ import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.protocol.volume.VolumeBackupRequest;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.shell.commands.completion.VolumeNames;
+import org.skep.shell.commands.volume.VolumeBackupSettings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code volume backup}: backs up a volume now, or changes its backup settings. */
+/** {@code volume backup}: backs up a volume now. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("volume backup")
 @Needs(Permission.MANAGE_VOLUMES)
 @Command(
         name = "backup",
         description = {
-            "Back up a volume, or schedule its backups",
-            "Prints the ID of the snapshot. With --save or --schedule, stores the settings and starts no backup."
+            "Back up a volume now",
+            "Prints the ID of the snapshot. To store settings, use \"volume update\" and \"backup schedule\"."
         })
 public final class VolumeBackup implements ShellCommand {
 
     @Parameters(paramLabel = "VOLUME", description = "Volume name", completionCandidates = VolumeNames.class)
     private String reference;
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the result")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
 
     @Mixin
     private BackupPolicyOptions options = new BackupPolicyOptions();
 
-    @Option(names = "--save", description = "Store the settings, which backups of the whole swarm also use")
+    // The hidden flags are the earlier forms of "volume update", "volume cancel", "backup schedule" and "backup
+    // unschedule".
+    @Option(names = "--save", hidden = true)
     private boolean save;
 
-    @Option(names = "--schedule", paramLabel = "CRON", description = "Back up regularly, such as '0 3 * * *' or @daily")
+    @Option(names = "--schedule", paramLabel = "CRON", hidden = true)
     private String schedule;
 
-    @Option(names = "--schedule-timezone", paramLabel = "ZONE", description = "Time zone of the schedule (default UTC)")
+    @Option(names = "--schedule-timezone", paramLabel = "ZONE", hidden = true)
     private String timezone;
 
-    @Option(names = "--no-schedule", description = "Remove the schedule, its target and its retention")
+    @Option(names = "--no-schedule", hidden = true)
     private boolean noSchedule;
 
-    @Option(names = "--cancel", description = "Cancel the backup, restore or restore test that is in progress")
+    @Option(names = "--cancel", hidden = true)
     private boolean cancel;
 
     private final Control control;
@@ -73,41 +75,19 @@ public final class VolumeBackup implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        checkFlags();
+        VolumeBackupSettings settings = options.settings();
+        checkFlags(settings);
         Volume volume = control.volumes().get(reference);
-        VolumeBackupPolicy.Builder stored = volume.getSpec().getBackup().toBuilder();
-        VolumeBackupRequest.Builder request =
-                VolumeBackupRequest.newBuilder().setReference(volume.getId()).addAllNamed(options.named());
         if (cancel) {
-            control.leader().call(leader -> leader.cancelVolumeBackup(LeaderStub.reference(volume.getId())));
+            VolumeCancel.cancel(control, volume);
         } else if (noSchedule) {
-            VolumeBackupPolicy remaining = stored.clearTarget()
-                    .clearSchedule()
-                    .clearTimezone()
-                    .clearKeep()
-                    .build();
-            if (!remaining.equals(VolumeBackupPolicy.getDefaultInstance())) {
-                request.setPolicy(remaining);
-            }
-            control.leader().call(leader -> leader.setVolumeBackupPolicy(request.build()));
-            if (request.hasPolicy()) {
-                session.err()
-                        .println("These settings remain for backups of the swarm: "
-                                + remaining.getAllFields().keySet().stream()
-                                        .map(field -> "--" + field.getName())
-                                        .collect(Collectors.joining(", "))
-                                + ". Change them with --save.");
-            }
+            VolumeBackupSettings.unschedule(control, volume, session);
         } else if (save || schedule != null) {
-            stored.setSchedule(schedule == null ? stored.getSchedule() : schedule)
-                    .setTimezone(timezone == null ? stored.getTimezone() : timezone);
-            VolumeBackupPolicy ofFlags = options.applyTo(VolumeBackupPolicy.newBuilder());
-            request.setPolicy(options.applyTo(stored))
-                    .setPartialRetention(!ofFlags.getKeep().equals(stored.getKeep()));
-            control.leader().call(leader -> leader.setVolumeBackupPolicy(request.build()));
+            settings.save(control, volume, Optional.ofNullable(schedule), Optional.ofNullable(timezone));
         } else {
             // The stored retention could remove the day's last good snapshot when a user saves damaged data.
-            VolumeBackupPolicy requested = options.applyTo(stored.clearKeep());
+            VolumeBackupPolicy requested =
+                    settings.applyTo(volume.getSpec().getBackup().toBuilder().clearKeep());
             // The leader does this too, unless it runs the previous release.
             VolumeBackupPolicy policy =
                     DeletionRules.keepingRetention(volume.getSpec().getBackup(), requested);
@@ -117,24 +97,30 @@ public final class VolumeBackup implements ShellCommand {
                                 "WARNING! The snapshots that the stored retention keeps are not deleted. Use \"volume forget\" to delete snapshots.");
             }
             VolumeBackupRun run = control.leader()
-                    .call(leader ->
-                            leader.backUpVolume(request.setPolicy(policy).build()));
-            return detach ? Outcome.done() : new BackupRunWaiter(control, session, volume).await(run);
+                    .call(leader -> leader.backUpVolume(VolumeBackupRequest.newBuilder()
+                            .setReference(volume.getId())
+                            .addAllNamed(settings.named())
+                            .setPolicy(policy)
+                            .build()));
+            // The --timeout of this command limits the backup itself, so the wait needs no limit.
+            return detach.isSet()
+                    ? Outcome.done()
+                    : new BackupRunWaiter(control, session, volume).await(run, new TimeoutOption());
         }
         return Outcome.text(Names.of(volume));
     }
 
-    private void checkFlags() {
-        if ((cancel || noSchedule) && (cancel == noSchedule || save || schedule != null || options.isSet())) {
+    private void checkFlags(VolumeBackupSettings settings) {
+        if ((cancel || noSchedule) && (cancel == noSchedule || save || schedule != null || settings.isSet())) {
             throw SkepException.user(
                     "INVALID_ARGUMENT",
                     (cancel ? "--cancel" : "--no-schedule") + " cannot be combined with other flags",
                     "");
         }
-        if (options.requiresSaving() && !save && schedule == null) {
+        if ((settings.verify() != null || settings.exclude() != null) && !save && schedule == null) {
             throw SkepException.user("INVALID_ARGUMENT", "--verify and --exclude require --save or --schedule", "");
         }
-        if (save && schedule == null && !options.isSet()) {
+        if (save && schedule == null && !settings.isSet()) {
             throw SkepException.user(
                     "INVALID_ARGUMENT", "--save requires a setting", "add a flag such as --mode or --verify");
         }
@@ -142,7 +128,8 @@ public final class VolumeBackup implements ShellCommand {
             throw SkepException.user("INVALID_ARGUMENT", "--schedule-timezone requires --schedule", "");
         }
         if (schedule != null && schedule.isBlank()) {
-            throw SkepException.user("INVALID_ARGUMENT", "--schedule is empty", "--no-schedule removes a schedule");
+            throw SkepException.user(
+                    "INVALID_ARGUMENT", "--schedule is empty", "\"backup unschedule\" removes a schedule");
         }
     }
 }

@@ -12,6 +12,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.TimeoutOption;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -58,6 +59,9 @@ public final class VolumeForget implements ShellCommand {
             description = "Do not prompt for confirmation")
     private boolean force;
 
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
+
     private final Control control;
 
     @Activate
@@ -91,7 +95,7 @@ public final class VolumeForget implements ShellCommand {
                 ForgetSnapshotsRequest.newBuilder().setReference(volume.getId());
         request.getDeletionBuilder().setRepository(selection).addAllSnapshotIds(chosenIds);
         new BackupRunWaiter(control, session, volume)
-                .await(control.leader().call(leader -> leader.forgetVolumeSnapshots(request.build())));
+                .await(control.leader().call(leader -> leader.forgetVolumeSnapshots(request.build())), timeout);
         return new Outcome.Text(chosenIds.stream().map(DeletionRules::shortId).toList());
     }
 

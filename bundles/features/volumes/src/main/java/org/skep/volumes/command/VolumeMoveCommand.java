@@ -6,9 +6,11 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.TimeoutOption;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -18,6 +20,7 @@ import org.skep.protocol.control.MoveVolumeRequest;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.completion.VolumeNames;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,10 +46,11 @@ public final class VolumeMoveCommand implements ShellCommand {
             description = "Node host name or ID")
     private String node;
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the move to finish")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
 
     private final Control control;
 
@@ -64,8 +68,9 @@ public final class VolumeMoveCommand implements ShellCommand {
                         .build()))
                 .getVolumesList();
         List<String> names = group.stream().map(Names::of).toList();
-        if (!detach) {
-            new VolumeMoveProgress(control, session).await(group, node);
+        if (!detach.isSet()) {
+            timeout.await("the move of volume " + reference, "volume ls", () -> new VolumeMoveProgress(control, session)
+                    .await(group, node));
         }
         return Outcome.text(String.join("\n", names));
     }

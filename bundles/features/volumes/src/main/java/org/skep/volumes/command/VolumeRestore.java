@@ -8,9 +8,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.TimeoutOption;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -28,6 +30,7 @@ import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.completion.VolumeNames;
 import org.skep.shell.commands.volume.VolumeCopies;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -51,10 +54,11 @@ public final class VolumeRestore implements ShellCommand {
             description = "Backup target (default: the volume's target)")
     private String target = "";
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the result")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
 
     @Option(names = "--snapshot", paramLabel = "ID", description = "Snapshot to restore (default: the newest)")
     private String snapshot = "";
@@ -107,7 +111,7 @@ public final class VolumeRestore implements ShellCommand {
                         .setReference(volume.getId())
                         .setSelection(selection)
                         .build()));
-        return detach ? Outcome.done() : new BackupRunWaiter(control, session, volume).await(run);
+        return detach.isSet() ? Outcome.done() : new BackupRunWaiter(control, session, volume).await(run, timeout);
     }
 
     /** Narrows the selection to the snapshot and the data that the prompt names. */

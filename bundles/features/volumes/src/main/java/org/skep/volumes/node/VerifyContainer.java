@@ -71,7 +71,7 @@ record VerifyContainer(RuntimeDriver driver, String nodeId, String name) {
                 throw SkepException.state(
                         "BACKUP_TIMEOUT",
                         "the verify command did not finish in " + GoDuration.print(timeout) + output(controller),
-                        "raise the limit with \"volume backup --save --timeout\"");
+                        "raise the limit with \"volume update --backup-timeout\"");
             } catch (ExecutionException e) {
                 throw new IllegalStateException(e);
             }

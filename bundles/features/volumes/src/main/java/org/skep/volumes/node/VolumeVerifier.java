@@ -78,7 +78,7 @@ final class VolumeVerifier {
             throw SkepException.state(
                     "VERIFY_UNSUPPORTED",
                     "cannot run the verify command: the node's runtime cannot isolate the command from the network and the live data",
-                    "use a container engine, or remove the command with \"volume backup --save --verify ''\"");
+                    "use a container engine, or remove the command with \"volume update --backup-verify ''\"");
         }
         ResticRepository repository =
                 new ResticRepository(program, cache, request.getTarget(), request.getSourceVolume());

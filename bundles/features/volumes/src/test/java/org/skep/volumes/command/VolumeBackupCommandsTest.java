@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,15 +20,20 @@ import org.skep.protocol.NodeDescription;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.volume.BackupProblem;
+import org.skep.protocol.volume.BackupTargetChanges;
 import org.skep.protocol.volume.SnapshotSelection;
+import org.skep.protocol.volume.UpdateBackupTargetRequest;
 import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.shell.commands.listing.LastBackupText;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
+import org.skep.shell.commands.volume.VolumeUpdate;
 
 class VolumeBackupCommandsTest {
 
@@ -89,6 +96,56 @@ class VolumeBackupCommandsTest {
     }
 
     @Test
+    void updateStoresSettingsAndCancelEndsARun() {
+        run(new VolumeUpdate(control), "data --backup-mode stop --backup-before dump");
+        run(new VolumeUpdate(control), "data --backup-exclude");
+        run(new VolumeCancel(control), "data");
+
+        assertThat(control.volumes.get(0).getSpec().getBackup())
+                .isEqualTo(VolumeBackupPolicy.newBuilder()
+                        .setMode(VolumeBackupPolicy.Mode.STOP)
+                        .addAllBefore(List.of("sh", "-c", "dump"))
+                        .setExclude(true)
+                        .build());
+        assertThat(backups.runs).isEmpty();
+        assertThat(backups.cancelled).containsExactly("v1");
+    }
+
+    @Test
+    void timeoutDoesNotCancelARestore() {
+        VolumeBackupRun endless = VolumeBackupRun.newBuilder().setId("r1").build();
+        Volume.Builder volume = control.volumes.get(0).toBuilder();
+        volume.getBackupBuilder().addRuns(endless);
+        control.volumes.set(0, volume.build());
+        control.leader.on(ControlGrpc.getRestoreVolumeMethod(), request -> endless);
+
+        assertThatThrownBy(() -> run(new VolumeRestore(control), "data -f --timeout 1ms"))
+                .hasMessageContaining("the operation continues");
+        assertThat(backups.cancelled).isEmpty();
+    }
+
+    @Test
+    void anotherPasswordRequiresConfirmation() {
+        List<UpdateBackupTargetRequest> requests = new ArrayList<>();
+        control.leader.on(ControlGrpc.getUpdateBackupTargetMethod(), request -> {
+            requests.add(request);
+            return BackupTargetChanges.newBuilder().setPassword(true).build();
+        });
+        session.typing("n");
+
+        assertThatThrownBy(() -> run(new BackupTargetUpdate(control), "offsite --password-secret other"))
+                .hasMessageContaining("cancelled");
+        run(new BackupTargetCreate(control), "offsite --repository /backups --password-secret key");
+        run(new BackupTargetCreate(control), "--if-not-exists offsite --repository /backups --password-secret other");
+        assertThat(session.stderr()).contains("differs in: --password-secret (");
+        assertThat(requests).hasSize(2).allMatch(UpdateBackupTargetRequest::getDryRun);
+
+        session.typing("y");
+        run(new BackupTargetUpdate(control), "offsite --password-secret other");
+        assertThat(requests.get(3).getDryRun()).isFalse();
+    }
+
+    @Test
     void reportsFailedBackup() {
         backups.problem = Optional.of(BackupProblem.newBuilder()
                 .setCode("RESTIC_MISSING")
@@ -104,7 +161,7 @@ class VolumeBackupCommandsTest {
     @CsvSource({
         "data --exclude, --verify and --exclude require --save or --schedule",
         "data --save, --save requires a setting",
-        "data --mode frozen, invalid --mode frozen",
+        "data --mode frozen, invalid backup mode frozen",
         "data --cancel --mode stop, --cancel cannot be combined with other flags",
         "data --no-schedule --schedule @daily, --no-schedule cannot be combined with other flags",
         "data --schedule-timezone UTC, --schedule-timezone requires --schedule"

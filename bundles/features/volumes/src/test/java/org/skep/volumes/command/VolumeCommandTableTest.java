@@ -7,8 +7,10 @@ class VolumeCommandTableTest extends CommandTable {
     private static final String TABLE = """
             ADMIN     backup-target create
             ADMIN     backup-target rm, backup-target remove
+            ADMIN     backup-target update
             ADMIN     volume forget
             OPERATOR  volume backup
+            OPERATOR  volume cancel
             OPERATOR  volume move
             OPERATOR  volume restore
             VIEWER    backup-target inspect

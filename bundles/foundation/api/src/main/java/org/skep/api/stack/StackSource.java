@@ -7,6 +7,7 @@ import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
+import org.skep.api.command.TimeoutOption;
 
 /**
  * A place other than the client from which stacks are deployed, such as a Git repository. Register an implementation as
@@ -29,11 +30,24 @@ public interface StackSource {
      *
      * @param values the values of the source's flags that the user has set, by flag name
      * @param deployFlags the command's other flags, for {@link StackDeployer#deploy}
+     * @param timeout limits the wait for the deploy
      */
-    record Request(String stack, Map<String, String> values, List<String> deployFlags, boolean detach, boolean quiet) {
+    record Request(
+            String stack,
+            Map<String, String> values,
+            List<String> deployFlags,
+            boolean detach,
+            boolean quiet,
+            TimeoutOption timeout) {
         public Request {
             values = Map.copyOf(values);
             deployFlags = List.copyOf(deployFlags);
+        }
+
+        /** Creates a request without a timeout. */
+        public Request(
+                String stack, Map<String, String> values, List<String> deployFlags, boolean detach, boolean quiet) {
+            this(stack, values, deployFlags, detach, quiet, new TimeoutOption());
         }
     }
 

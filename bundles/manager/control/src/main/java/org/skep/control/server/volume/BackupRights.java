@@ -82,7 +82,10 @@ public record BackupRights(View view, Volume volume, List<BackupSettingUser> use
         return SkepException.state(
                 ErrorCodes.FORBIDDEN,
                 "cannot apply the backup setting \"" + name + "\": " + cause,
-                "as an admin, review the setting, and set it again with a deploy or with \"volume backup "
-                        + Names.of(volume) + " --save\"");
+                "as an admin, review the setting, and set it again with a deploy or with \""
+                        + (setting == BackupSetting.BACKUP_SETTING_KEEP
+                                ? "backup schedule --volume "
+                                : "volume update ")
+                        + Names.of(volume) + "\"");
     }
 }

@@ -1,0 +1,68 @@
+package org.skep.backups.command;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.SkepException;
+import org.skep.api.command.CommandName;
+import org.skep.api.command.ListOptions;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import org.skep.control.access.Needs;
+import org.skep.control.access.Permission;
+import org.skep.shell.commands.completion.BackupTargetNames;
+import org.skep.shell.commands.feature.TargetAccessOptions;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code backup ls}. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName({"backup ls", "backup list"})
+@Needs(Permission.MANAGE_SWARM)
+@Command(
+        name = "ls",
+        description = {
+            "List the backups of the swarm in a target",
+            "With --repository, also works on a host that is not in a swarm."
+        })
+public final class BackupLs implements ShellCommand {
+
+    @Option(
+            names = "--target",
+            paramLabel = "TARGET",
+            completionCandidates = BackupTargetNames.class,
+            description = "Backup target (default: the target of the newest backup)")
+    private String target = "";
+
+    @Mixin
+    private TargetAccessOptions access = new TargetAccessOptions();
+
+    @Mixin
+    private ListOptions options = new ListOptions();
+
+    private final SwarmBackupToTarget backups;
+    private final SwarmRestoreFromTarget restores;
+
+    @Activate
+    public BackupLs(@Reference SwarmBackupToTarget backups, @Reference SwarmRestoreFromTarget restores) {
+        this.backups = backups;
+        this.restores = restores;
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        if (!access.isSet()) {
+            return backups.list(target, options);
+        }
+        if (access.repository().isEmpty() || !target.isEmpty()) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT",
+                    "specify either --target, or --repository with its flags",
+                    "see \"help backup ls\"");
+        }
+        return restores.list(access, access.passwordFile(), options, session);
+    }
+}

@@ -1,0 +1,106 @@
+package org.skep.backups.command;
+
+import java.util.Optional;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.command.Outcome;
+import org.skep.api.swarm.RestoreMode;
+import org.skep.api.swarm.RestoreOptOut;
+import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmTransaction;
+import org.skep.api.swarm.SwarmView;
+import org.skep.backups.state.Job;
+import org.skep.backups.state.Retention;
+import org.skep.control.server.FeatureLevelCheck;
+import org.skep.control.server.ManagerStore;
+import org.skep.control.server.volume.BackupPolicyValidator;
+import org.skep.control.server.volume.BackupTargets;
+import org.skep.protocol.DeletionRules;
+import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.volume.VolumeBackupPolicy;
+import org.skep.shell.commands.feature.RetentionOptions;
+
+/** The schedule and the retention of a job. */
+record JobSchedule(Swarm swarm, ManagerStore store, Job job) {
+
+    private static final String DEFAULT_VERIFY_SCHEDULE = "0 5 * * 0";
+
+    /** Fails unless the job can be scheduled or started. */
+    void check() throws InterruptedException {
+        RestoreMode mode = swarm.view().restoreMode();
+        new FeatureLevelCheck(store.localView()).require(FeatureLevel.SWARM_BACKUPS, "backups of the whole swarm");
+        new BackupTargets(store.localView()).secret(job.target());
+        if (mode != RestoreMode.NONE && job.kind() == Job.Kind.BACKUP) {
+            throw SkepException.state(
+                    "RESTORE_MODE",
+                    "cannot back up the swarm: "
+                            + (mode == RestoreMode.REHEARSAL
+                                    ? "a rehearsal does not write to a target"
+                                    : "the restore is not complete"),
+                    "");
+        }
+    }
+
+    /** Stores the schedule. The first schedule of a target's backups also schedules its restore tests. */
+    void set(SwarmTransaction tx, String schedule, Optional<String> timezone, RetentionOptions retention) {
+        // A restore from a file must not bring back a removed schedule.
+        RestoreOptOut.store(tx);
+        Optional<Job.Settings> stored = tx.get(Job.SETTINGS, job.key());
+        String zone = timezone.or(() -> stored.map(Job.Settings::timezone)).orElse("");
+        Retention keep = Retention.of(requested(tx, retention).getKeep());
+        // An unchanged schedule keeps its due time, so that a run that is due is not skipped.
+        if (stored.filter(old -> old.equals(new Job.Settings(job, schedule, zone, keep, old.nextDue())))
+                .isEmpty()) {
+            put(tx, job, schedule, zone, keep);
+        }
+        Job verify = new Job(Job.Kind.VERIFY, job.target());
+        if (stored.isEmpty() && tx.get(Job.SETTINGS, verify.key()).isEmpty()) {
+            put(tx, verify, DEFAULT_VERIFY_SCHEDULE, zone, Retention.KEEP_ALL);
+        }
+    }
+
+    private void put(SwarmTransaction tx, Job scheduled, String schedule, String timezone, Retention keep) {
+        tx.put(
+                Job.SETTINGS,
+                scheduled.key(),
+                new Job.Settings(scheduled, schedule, timezone, keep, swarm.now()).dueAfter(swarm.now()));
+    }
+
+    /** Returns the retention of a single run, whose flags can only keep more backups than the stored rules. */
+    Retention retentionOfRun(SwarmView view, RetentionOptions flags) {
+        return Retention.of(DeletionRules.keepingRetention(stored(view), requested(view, flags))
+                .getKeep());
+    }
+
+    private VolumeBackupPolicy requested(SwarmView view, RetentionOptions flags) {
+        VolumeBackupPolicy.Builder requested = stored(view).toBuilder();
+        flags.applyTo(requested);
+        BackupPolicyValidator.checkRetention(requested.getKeep());
+        return requested.build();
+    }
+
+    private VolumeBackupPolicy stored(SwarmView view) {
+        return view.get(Job.SETTINGS, job.key())
+                .map(Job.Settings::policy)
+                .orElse(VolumeBackupPolicy.getDefaultInstance());
+    }
+
+    /** Also deletes the last result, so that the alert of a target that is no longer used ends. */
+    Outcome remove(boolean ignoreMissing) throws InterruptedException {
+        return swarm.compute(tx -> {
+            if (tx.get(Job.SETTINGS, job.key()).isEmpty()
+                    && tx.get(Job.RESULT, job.key()).isEmpty()) {
+                if (ignoreMissing) {
+                    return Outcome.done();
+                }
+                throw SkepException.user(
+                        ErrorCodes.NOT_FOUND,
+                        "the " + job + " has no schedule",
+                        "\"backup status\" shows the schedules");
+            }
+            tx.delete(Job.SETTINGS, job.key());
+            tx.delete(Job.RESULT, job.key());
+            return Outcome.text(job.target());
+        });
+    }
+}

@@ -1,0 +1,119 @@
+package org.skep.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.skep.shell.command.CommandModel;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Checks that all shipped commands use the same flags for the same purpose. */
+class CommandConventionsTest {
+
+    /** Delete this list once these commands follow the conventions. */
+    private static final Set<String> NOT_YET_CONVERTED = Set.of(
+            "bundle diag",
+            "bundle install",
+            "bundle uninstall",
+            "node reboot",
+            "plugin install",
+            "plugin purge",
+            "plugin rm",
+            "plugin update");
+
+    private static final Set<String> CREATE_VERBS = Set.of("init", "create", "add", "install");
+    private static final Set<String> REMOVE_VERBS =
+            Set.of("rm", "uninstall", "unlink", "unschedule", "unsilence", "logout");
+    private static final Set<String> LIST_VERBS = Set.of(
+            "ls",
+            "ps",
+            "history",
+            "services",
+            "snapshots",
+            "runs",
+            "silences",
+            "top",
+            "stats",
+            "status",
+            "diff",
+            "diag",
+            "inspect");
+
+    /** Commands that delete data. */
+    private static final Set<String> PROMPTING_VERBS = Set.of("prune", "purge", "forget", "restore");
+
+    /** Released flags that have become commands. */
+    private static final Map<String, List<String>> EARLIER_FORMS = Map.of(
+            "swarm backup",
+                    List.of(
+                            "--status",
+                            "--list",
+                            "--check",
+                            "--schedule",
+                            "--schedule-timezone",
+                            "--no-schedule",
+                            "--format"),
+            "swarm restore", List.of("--list"),
+            "backup-target verify", List.of("--schedule", "--schedule-timezone", "--no-schedule"),
+            "volume backup",
+                    List.of(
+                            "--save",
+                            "--cancel",
+                            "--exclude",
+                            "--verify",
+                            "--schedule",
+                            "--schedule-timezone",
+                            "--no-schedule"),
+            "stack suspend", List.of("--forget"));
+
+    @Test
+    void commandsHaveTheConventionalFlags() throws Exception {
+        Map<String, CommandModel> commands = HelpTexts.bundleCommands();
+        assertThat(commands).containsKeys("service create", "route ls", "backup status");
+
+        // The compose commands have the flags of Docker Compose, where --timeout limits the stop of a container.
+        assertThat(commands.keySet().stream()
+                        .filter(name -> !name.startsWith("compose ") && !NOT_YET_CONVERTED.contains(name))
+                        .flatMap(name -> requiredFlags(name, commands.get(name).spec()).stream()
+                                .filter(flag -> commands.get(name).spec().findOption(flag) == null)
+                                .map(flag -> name + " lacks " + flag)))
+                .isEmpty();
+    }
+
+    private static List<String> requiredFlags(String name, CommandSpec spec) {
+        String verb = name.substring(name.lastIndexOf(' ') + 1);
+        List<String> flags = new ArrayList<>();
+        if (CREATE_VERBS.contains(verb)) {
+            flags.add("--if-not-exists");
+        }
+        if (REMOVE_VERBS.contains(verb)) {
+            flags.add("--if-exists");
+        }
+        if (LIST_VERBS.contains(verb) || name.equals("route logs")) {
+            flags.add("--format");
+        }
+        if (PROMPTING_VERBS.contains(verb)) {
+            flags.add("--force");
+        }
+        if (spec.findOption("--detach") != null || spec.findOption("--wait") != null) {
+            flags.addAll(List.of("--detach", "--wait", "--timeout"));
+        }
+        if (verb.equals("wait")) {
+            flags.add("--timeout");
+        }
+        return flags;
+    }
+
+    @Test
+    void earlierFormsAreAcceptedButHidden() throws Exception {
+        Map<String, CommandModel> commands = HelpTexts.bundleCommands();
+
+        EARLIER_FORMS.forEach((name, flags) -> {
+            assertThat(commands.get(name).spec().optionsMap().keySet()).as(name).containsAll(flags);
+            assertThat(commands.get(name).usage(100).split("[^a-z-]+")).as(name).doesNotContainAnyElementsOf(flags);
+        });
+    }
+}
