@@ -1,12 +1,16 @@
 package org.skep.provisioning;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.Differences;
+import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -14,6 +18,9 @@ import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeRole;
+import org.skep.protocol.NodeStatus;
 import org.skep.shell.commands.feature.SshOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,6 +69,16 @@ public final class NodeCreate implements ShellCommand {
             description = "Task runtime on the hosts: ${COMPLETION-CANDIDATES} (default docker)")
     private TaskRuntime runtime;
 
+    @Option(
+            names = "--setting",
+            paramLabel = "KEY=VALUE",
+            description =
+                    "Setting for skep.conf on the hosts, such as ssh-addr=0.0.0.0:8022; repeatable. A change restarts skepd.")
+    private List<String> settings = List.of();
+
+    @Mixin
+    private IfNotExistsOption ifNotExists = new IfNotExistsOption();
+
     private final Control control;
     private final NodeConfig nodeConfig;
 
@@ -73,14 +90,49 @@ public final class NodeCreate implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        List<SshAddress> addresses = hosts.stream().map(SshAddress::parse).toList();
+        HostSettings hostSettings = HostSettings.parse(settings, hosts.size());
+        List<SshAddress> addresses = new ArrayList<>();
+        for (SshAddress address : hosts.stream().map(SshAddress::parse).toList()) {
+            ifNotExists
+                    .existing(() -> findNode(address))
+                    .ifPresentOrElse(node -> keep(node, address, session), () -> addresses.add(address));
+        }
+        if (addresses.isEmpty()) {
+            return Outcome.done();
+        }
         String runtimeSetting = runtime == null ? "auto" : runtime.name().toLowerCase(Locale.ROOT);
-        NodeProvisioner provisioner = NodeProvisioner.create(control, manager, runtimeSetting, install);
+        NodeProvisioner provisioner = NodeProvisioner.create(control, manager, runtimeSetting, install, hostSettings);
         return new ParallelRunner(SshKeys.createConnector(ssh, nodeConfig.stateDir(), session))
                 .runAll(addresses, address -> address, (host, address) -> {
                     String nodeId = provisioner.provision(
-                            host, warning -> session.err().println("Warning: " + address.host() + ": " + warning));
+                            host, step -> showProgress(session, address.host() + ": " + step), warning -> session.err()
+                                    .println("Warning: " + address.host() + ": " + warning));
                     return Outcome.text(address.host() + " is node " + nodeId);
                 });
+    }
+
+    /** Scripts get only the results, the warnings and the errors. */
+    private static void showProgress(Session session, String line) {
+        if (session.screen().isPresent()) {
+            session.err().println(line);
+            session.err().flush();
+        }
+    }
+
+    /** The label is set last, so a host whose installation failed has no such node. */
+    private Optional<Node> findNode(SshAddress address) {
+        return control.nodes().list().stream()
+                .filter(node -> address.toString()
+                        .equals(node.getSpec().getAnnotations().getLabelsMap().get(NodeProvisioner.SSH_ADDRESS_LABEL)))
+                .findFirst();
+    }
+
+    private void keep(Node node, SshAddress address, Session session) {
+        Differences.NONE
+                .addIf("--manager", manager && node.getSpec().getDesiredRole() != NodeRole.NODE_ROLE_MANAGER)
+                .addIf("its state, which is down", node.getStatus().getState() == NodeStatus.State.DOWN)
+                .warn(session, "node " + address.host(), "omit --if-not-exists to repair the host");
+        session.out().println(address.host() + " is node " + node.getId());
+        session.out().flush();
     }
 }

@@ -13,10 +13,13 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.DetachOption;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.TimeoutOption;
 import org.skep.api.stack.StackSource;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
@@ -27,7 +30,7 @@ import org.skep.protocol.stack.StackChange;
 import org.skep.shell.commands.completion.StackNames;
 import org.skep.shell.commands.progress.ServiceWaiter;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code stack rm}: removes stacks with all their objects except volumes. */
@@ -45,10 +48,14 @@ public final class StackRm implements ShellCommand {
             completionCandidates = StackNames.class)
     private List<String> stacks;
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the tasks to stop")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
+
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
 
     @Reference(policy = ReferencePolicy.DYNAMIC)
     private final List<StackSource> sources = new CopyOnWriteArrayList<>();
@@ -75,7 +82,7 @@ public final class StackRm implements ShellCommand {
             List<StackChange> changes = control.leader()
                     .list(leader -> leader.removeStack(LeaderStub.reference(stack)), StackChangeList::getChangesList);
             removed.addAll(changes);
-            if (changes.isEmpty() && !hadSource) {
+            if (changes.isEmpty() && !hadSource && !ifExists.isSet()) {
                 session.err().println("Nothing found in stack: " + stack);
                 session.err().flush();
             }
@@ -83,8 +90,14 @@ public final class StackRm implements ShellCommand {
             session.out().flush();
             return Outcome.done();
         });
-        if (!detach) {
-            new ServiceWaiter(control, clock, Optional.empty()).awaitRemoved(removed, session);
+        if (!detach.isSet()) {
+            try {
+                timeout.await("the tasks to stop", "node ps", () -> new ServiceWaiter(control, clock, Optional.empty())
+                        .awaitRemoved(removed, session));
+            } catch (SkepException e) {
+                // The outcome may have the errors of other stacks.
+                return new Outcome.Several(List.of(outcome), List.of(e));
+            }
         }
         return outcome;
     }
