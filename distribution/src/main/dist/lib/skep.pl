@@ -12,13 +12,16 @@ my $cwd = readlink('/proc/self/cwd') // '/';
 sub java { exec "$home/lib/skep-java", @arguments or die "skep: cannot run $home/lib/skep-java: $!\n" }
 
 # The client's flags come before the command.
-my (%value, @batch);
+my (%value, @batch, $batch_only);
 my @command = @arguments;
 while (@command && $command[0] =~ /^-./s) {
     my $flag = shift @command;
     last if $flag eq '--';
     if ($flag =~ /^(?:-e|--echo|--keep-going)$/) {
         push @batch, $flag;
+    } elsif ($flag eq '--check' || $flag =~ /^--var=./s || $flag eq '--var' && @command) {
+        push @batch, $flag eq '--var' ? "--var=" . shift @command : $flag;
+        $batch_only = 1;
     } elsif ($flag =~ /^(--state-dir|--file)(?:=(.*))?$/s || $flag =~ /^(-f)(.+)?$/s) {
         $value{$1 eq '-f' ? '--file' : $1} = $2 // shift(@command) // '';
     } else {
@@ -63,6 +66,7 @@ if (defined $file) {
     $terminal = 0;
     $file eq '-' or !-d $file && open(STDIN, '<', $file) or java();
 }
+java() if $batch_only && (@command || $terminal);
 @command = ('source', @batch, '-') if defined $file || !@command && !$terminal;
 my $socket = open_socket() or java();
 

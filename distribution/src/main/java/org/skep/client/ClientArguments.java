@@ -11,6 +11,7 @@ import org.skep.shell.line.ShellLine;
  * The command line of {@code skep}. The client's flags come first, and the first other argument starts the command.
  *
  * @param file a batch file, or {@code -} for standard input
+ * @param batchFlags the flags for {@code source}
  * @param words the command's arguments; empty for the interactive shell or a batch
  */
 record ClientArguments(
@@ -18,20 +19,21 @@ record ClientArguments(
         boolean version,
         Optional<Path> stateDir,
         Optional<String> file,
-        boolean keepGoing,
-        boolean echo,
+        List<String> batchFlags,
         List<String> words) {
 
     static final String USAGE = """
             Usage: skep [--state-dir DIR] [COMMAND...]
-                   skep [--state-dir DIR] [-e] [--keep-going] -f FILE
-                   skep [--state-dir DIR] [-e] [--keep-going] < FILE
+                   skep [--state-dir DIR] [BATCH-OPTIONS] -f FILE
+                   skep [--state-dir DIR] [BATCH-OPTIONS] < FILE
             Connects to skepd on this host to open a shell, or to run a command or a batch of commands.
                   --state-dir=DIR   The daemon's state directory
                                       (default: $SKEP_STATE_DIR, or skepd's default)
               -f, --file=FILE       Run the commands in a file, '-' for standard input
               -e, --echo            Print each command of a batch before it runs
                   --keep-going      Continue a batch after a command fails
+                  --var=NAME=VALUE  Replace ${NAME} in a batch (repeatable)
+                  --check           Report the errors of a batch, and run nothing
                   --help            Show this help and exit; 'skep help' shows the commands
                   --version         Show the client's version and exit
 
@@ -43,8 +45,7 @@ record ClientArguments(
         FlagReader reader = new FlagReader(args);
         boolean help = false;
         boolean version = false;
-        boolean keepGoing = false;
-        boolean echo = false;
+        List<String> batchFlags = new ArrayList<>();
         Optional<Path> stateDir = Optional.empty();
         Optional<String> file = Optional.empty();
         while (reader.atFlag()) {
@@ -52,8 +53,8 @@ record ClientArguments(
             switch (flag) {
                 case "--help" -> help = true;
                 case "--version" -> version = true;
-                case "--keep-going" -> keepGoing = true;
-                case "-e", "--echo" -> echo = true;
+                case "--keep-going", "-e", "--echo", "--check" -> batchFlags.add(flag);
+                case "--var" -> batchFlags.add("--var=" + reader.value(flag));
                 case "--state-dir" -> stateDir = Optional.of(Path.of(reader.value(flag)));
                 case "-f", "--file" -> file = Optional.of(reader.value(flag));
                 default -> throw ClientException.usage("unknown flag '" + flag + "'");
@@ -64,7 +65,14 @@ record ClientArguments(
             throw ClientException.usage(
                     "-f cannot be combined with a command: unexpected argument '" + words.get(0) + "'");
         }
-        return new ClientArguments(help, version, stateDir, file, keepGoing, echo, words);
+        return new ClientArguments(help, version, stateDir, file, batchFlags, words);
+    }
+
+    /** Rejects the flags that would be ignored with harm if there is no batch. */
+    void requireNoBatchFlags() {
+        if (batchFlags.stream().anyMatch(flag -> flag.equals("--check") || flag.startsWith("--var="))) {
+            throw ClientException.usage("--check and --var apply only to a batch: add -f FILE");
+        }
     }
 
     /** Returns the command in the shell's syntax. */
@@ -75,14 +83,9 @@ record ClientArguments(
     /** Returns the command that runs a batch from standard input. */
     String batchCommand() {
         List<String> source = new ArrayList<>(List.of("source"));
-        if (keepGoing) {
-            source.add("--keep-going");
-        }
-        if (echo) {
-            source.add("-e");
-        }
+        source.addAll(batchFlags);
         source.add("-");
-        return String.join(" ", source);
+        return ShellLine.of(source);
     }
 
     private static final class FlagReader {

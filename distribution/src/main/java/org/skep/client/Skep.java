@@ -39,6 +39,10 @@ public final class Skep {
             return 0;
         }
         Optional<LocalTerminal> terminal = LocalTerminal.detect();
+        if (arguments.file().isEmpty()
+                && (terminal.isPresent() || !arguments.words().isEmpty())) {
+            arguments.requireNoBatchFlags();
+        }
         DaemonConnection connection = new DaemonConnection(stateDir(arguments));
         if (arguments.file().isPresent()) {
             return connection.run(

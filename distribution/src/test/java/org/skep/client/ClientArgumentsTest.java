@@ -55,7 +55,7 @@ class ClientArgumentsTest {
                 ClientArguments.parse("--state-dir", "/s", "service", "create", "--name=x", "-e", "A=1", "i");
 
         assertThat(arguments.stateDir()).contains(Path.of("/s"));
-        assertThat(arguments.echo()).isFalse();
+        assertThat(arguments.batchFlags()).isEmpty();
         assertThat(arguments.words()).containsExactly("service", "create", "--name=x", "-e", "A=1", "i");
     }
 

@@ -39,14 +39,20 @@ public interface Session {
     }
 
     /**
-     * Reads a file argument. {@code -} means standard input. Any other name is a file on the daemon's host, which only
-     * admins may read. Relative paths are resolved against the local client's working directory.
+     * Reads a file argument. {@code -} means standard input, which a user at a terminal ends with Ctrl-D. Any other
+     * name is a file on the daemon's host, which only admins may read. Relative paths are resolved against the local
+     * client's working directory.
      *
      * @param limit the maximum size in bytes
      * @throws org.skep.api.SkepException if the file cannot be read or is too large, or if the user's role does not
      *     allow reading files
      */
     byte[] read(String file, int limit);
+
+    /** Like {@link #read}, but a terminal does not show the input. */
+    default byte[] readHidden(String file, int limit) {
+        return read(file, limit);
+    }
 
     /** Like {@link #read}, but returns a stream, for files that are too large for memory. */
     default InputStream open(String file) {

@@ -56,6 +56,7 @@ public enum Requirement {
     SSH("ssh", "8", "-V"),
     SSHD("sshd"),
     STRACE("strace", "5.3", "-V"),
+    TMUX("tmux", "3", "-V"),
     USER_MODE_LINUX("linux.uml"),
     WIREGUARD("wg and wireguard-go", () -> exists("wg", "wireguard-go"));
 

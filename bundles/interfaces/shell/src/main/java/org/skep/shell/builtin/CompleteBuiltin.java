@@ -1,6 +1,6 @@
 package org.skep.shell.builtin;
 
-import java.util.Set;
+import java.util.List;
 import org.skep.shell.command.CommandCompleter;
 import org.skep.shell.line.ShellLine;
 import org.skep.shell.session.ShellSession;
@@ -17,9 +17,9 @@ final class CompleteBuiltin implements Builtin {
     @Override
     public int run(ShellSession session, Interpreter shell) {
         ShellLine.PartialCommand partialCommand = ShellLine.parsePartial(line);
-        Set<String> candidates =
-                new CommandCompleter(() -> shell.commandIndex(session)).candidates(partialCommand, session.role());
-        candidates.stream()
+        // The other shell completes file names.
+        CommandCompleter completer = new CommandCompleter(() -> shell.commandIndex(session), prefix -> List.of());
+        completer.candidates(partialCommand, session.role()).keySet().stream()
                 .filter(word -> word.startsWith(partialCommand.current().text()))
                 .forEach(word -> session.out().print(word + "\n"));
         return 0;

@@ -4,11 +4,17 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.command.Secret;
 import org.skep.api.file.IoReasons;
-import org.skep.shell.line.LineInput;
-import org.skep.shell.line.ShellLine;
+import org.skep.shell.line.BatchReader;
+import org.skep.shell.line.InlineInput;
+import org.skep.shell.line.Variables;
 import org.skep.shell.session.ShellSession;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,6 +24,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "source", description = "Run the commands in a file")
 final class SourceBuiltin implements Builtin {
 
+    private static final int MAX_ERRORS = 1_000;
+
     @Option(names = "--keep-going", description = "Continue after a command fails")
     private boolean keepGoing;
 
@@ -25,6 +33,16 @@ final class SourceBuiltin implements Builtin {
             names = {"-e", "--echo"},
             description = "Print each command before running it")
     private boolean echo;
+
+    @Secret
+    @Option(
+            names = "--var",
+            paramLabel = "NAME=VALUE",
+            description = "Replace the variable NAME in the file (repeatable)")
+    private List<String> assignments = List.of();
+
+    @Option(names = "--check", description = "Report errors in syntax, commands and flags, and run nothing")
+    private boolean check;
 
     @Parameters(paramLabel = "FILE", description = "File to run, or '-' for standard input")
     private String file;
@@ -36,76 +54,81 @@ final class SourceBuiltin implements Builtin {
 
     @Override
     public int run(ShellSession session, Interpreter shell) throws InterruptedException {
-        session.beginFile(file);
-        try {
-            return runLines(session, shell);
-        } finally {
-            session.endFile();
+        if (check) {
+            List<String> errors = check(session, shell);
+            errors.forEach(error -> session.err().print("Error: " + error + "\n"));
+            session.err().flush();
+            return errors.isEmpty() ? 0 : Interpreter.USAGE_ERROR;
         }
-    }
-
-    private int runLines(ShellSession session, Interpreter shell) throws InterruptedException {
+        Variables variables = Variables.parse(assignments);
         // The script is read from standard input, so its commands must not consume that input.
         ShellSession scriptSession = file.equals("-") ? session.withoutInput() : session;
-        int worstStatus = 0;
+        AtomicInteger worstStatus = new AtomicInteger();
+        forEachCommand(session, command -> {
+            if (echo && !command.text().isBlank()) {
+                session.out().print("swarm> " + InlineInput.mask(command.text()) + "\n");
+            }
+            int status = shell.run(command.text(), variables, scriptSession);
+            if (status != 0) {
+                worstStatus.accumulateAndGet(status, Math::max);
+                session.out().flush();
+                session.err()
+                        .print(location(command.line()) + " failed with exit status " + status
+                                + (keepGoing ? "\n" : "; stopped there\n"));
+                session.err().flush();
+            }
+            return status == 0 || keepGoing;
+        });
+        return worstStatus.get();
+    }
+
+    @Override
+    public List<String> check(ShellSession session, Interpreter shell) throws InterruptedException {
+        Variables variables = Variables.parse(assignments);
+        List<String> errors = new ArrayList<>();
+        forEachCommand(session, command -> {
+            shell.check(command.text(), variables, session.withoutInput())
+                    .forEach(error -> errors.add(location(command.line()) + ": " + error));
+            if (errors.size() < MAX_ERRORS) {
+                return true;
+            }
+            errors.add("too many errors; the check stopped at " + location(command.line()));
+            return false;
+        });
+        return errors;
+    }
+
+    private interface CommandHandler {
+        /** Returns whether to continue with the next command. */
+        boolean handle(BatchReader.Command command) throws InterruptedException;
+    }
+
+    private void forEachCommand(ShellSession session, CommandHandler handler) throws InterruptedException {
+        session.beginFile(file);
         try (InputStream in = new BufferedInputStream(session.open(file))) {
-            LineInput lines = new LineInput(in);
-            int lineNumber = 0;
-            int startLine;
-            for (String line = readLine(lines, 1);
-                    line != null && !session.isExitRequested();
-                    line = readLine(lines, lineNumber + 1)) {
-                startLine = ++lineNumber;
-                StringBuilder command = new StringBuilder(line);
-                // A backslash at the end of a line continues the command on the next line.
-                while (ShellLine.isContinued(command.toString())) {
-                    String continuation = readLine(lines, ++lineNumber);
-                    if (continuation == null) {
-                        break;
-                    }
-                    command.append('\n').append(continuation);
-                }
-                int status = runLine(command.toString(), scriptSession, shell);
-                if (status != 0) {
-                    worstStatus = Math.max(worstStatus, status);
-                    reportFailure(session, startLine, status);
-                    if (!keepGoing) {
-                        return status;
-                    }
-                }
+            BatchReader reader = new BatchReader(in);
+            Optional<BatchReader.Command> command = next(reader);
+            while (command.isPresent() && handler.handle(command.get()) && !session.isExitRequested()) {
+                command = next(reader);
             }
         } catch (InterruptedIOException e) {
             throw new InterruptedException();
         } catch (IOException e) {
             throw SkepException.user(ErrorCodes.FILE_UNREADABLE, "cannot read " + file + ": " + IoReasons.of(e), "");
+        } finally {
+            session.endFile();
         }
-        return worstStatus;
     }
 
-    private int runLine(String line, ShellSession session, Interpreter shell) throws InterruptedException {
-        if (echo && !line.isBlank()) {
-            session.out().print("swarm> " + line + "\n");
-        }
-        return shell.run(line, session);
-    }
-
-    private String readLine(LineInput lines, int lineNumber) throws IOException {
+    private Optional<BatchReader.Command> next(BatchReader reader) throws IOException {
         try {
-            return lines.nextCommand();
+            return reader.next();
         } catch (SkepException e) {
-            throw SkepException.user(
-                    e.code(),
-                    (file.equals("-") ? "" : file + ", ") + "line " + lineNumber + ": " + e.getMessage(),
-                    e.hint());
+            throw SkepException.user(e.code(), location(reader.lineNumber()) + ": " + e.getMessage(), e.hint());
         }
     }
 
-    private void reportFailure(ShellSession session, int lineNumber, int status) {
-        session.out().flush();
-        String filePrefix = file.equals("-") ? "" : file + ", ";
-        session.err()
-                .print(filePrefix + "line " + lineNumber + " failed with exit status " + status
-                        + (keepGoing ? "\n" : "; stopped there\n"));
-        session.err().flush();
+    private String location(int line) {
+        return (file.equals("-") ? "" : file + ", ") + "line " + line;
     }
 }

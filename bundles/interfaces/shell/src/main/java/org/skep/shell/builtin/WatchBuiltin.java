@@ -2,6 +2,7 @@ package org.skep.shell.builtin;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -10,6 +11,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Session.Screen;
 import org.skep.shell.line.ShellLine;
+import org.skep.shell.line.Variables;
 import org.skep.shell.render.ScreenBuffer;
 import org.skep.shell.render.ScreenPainter;
 import org.skep.shell.session.ShellSession;
@@ -17,9 +19,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code watch COMMAND}: runs a command repeatedly until Ctrl-C. */
+/** {@code watch COMMAND}: runs a command repeatedly. */
 @OptionsFirst
-@Command(name = "watch", description = "Run a command repeatedly until Ctrl-C")
+@Command(name = "watch", description = "Run a command repeatedly until q or Ctrl-C")
 final class WatchBuiltin implements Builtin {
 
     @Option(names = "-n", paramLabel = "SECONDS", description = "Seconds between runs (default 2)")
@@ -45,8 +47,8 @@ final class WatchBuiltin implements Builtin {
         String line = ShellLine.of(words);
         int status = 0;
         for (int i = 0; i < count && !session.isExitRequested(); i++) {
-            if (i > 0) {
-                Thread.sleep((long) (intervalSeconds * 1000));
+            if (i > 0 && QuitKey.await(Duration.ofMillis((long) (intervalSeconds * 1000)), session.screen())) {
+                break;
             }
             if (session.screen().isPresent()) {
                 status = runAndRedraw(line, session, shell);
@@ -56,6 +58,11 @@ final class WatchBuiltin implements Builtin {
             }
         }
         return status;
+    }
+
+    @Override
+    public List<String> check(ShellSession session, Interpreter shell) throws InterruptedException {
+        return shell.check(ShellLine.of(words), Variables.NONE, session);
     }
 
     private int runAndRedraw(String line, ShellSession session, Interpreter shell) throws InterruptedException {

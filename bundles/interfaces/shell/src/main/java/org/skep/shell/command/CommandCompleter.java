@@ -1,45 +1,59 @@
 package org.skep.shell.command;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Role;
+import org.skep.shell.filter.PipeFilter;
 import org.skep.shell.line.ShellLine;
+import org.skep.shell.model.OptionValues;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** Computes tab completions for a command line, limited to the commands that the user's role may run. */
 public final class CommandCompleter {
 
-    private static final Set<String> FILTERS = Set.of("grep", "head", "sort", "tail", "wc");
+    private static final Pattern FILE_LABEL = Pattern.compile("\\b(FILE|DIR|JAR|ARCHIVE)\\b");
 
     private final Supplier<CommandIndex> currentIndex;
+    private final Function<String, List<String>> fileNames;
 
-    public CommandCompleter(Supplier<CommandIndex> currentIndex) {
+    /** @param fileNames returns the paths that start with a prefix */
+    public CommandCompleter(Supplier<CommandIndex> currentIndex, Function<String, List<String>> fileNames) {
         this.currentIndex = currentIndex;
+        this.fileNames = fileNames;
     }
 
-    /** Returns all candidates for the cursor position. They are not filtered by the prefix typed so far. */
-    public Set<String> candidates(ShellLine.PartialCommand partialCommand, Role role) {
+    /** Returns the candidates for the cursor position, with their descriptions. They need not match the typed prefix. */
+    public SortedMap<String, String> candidates(ShellLine.PartialCommand partialCommand, Role role) {
+        String current = partialCommand.current().text();
+        SortedMap<String, String> candidates = candidates(partialCommand.before(), current, role);
         if (partialCommand.piped() && partialCommand.before().isEmpty()) {
-            return new TreeSet<>(FILTERS);
+            candidates.keySet().retainAll(PipeFilter.NAMES);
         }
-        return candidates(partialCommand.before(), partialCommand.current().text(), role);
+        return candidates;
     }
 
-    private Set<String> candidates(List<String> words, String current, Role role) {
+    private SortedMap<String, String> candidates(List<String> words, String current, Role role) {
         CommandIndex commandIndex = currentIndex.get();
-        Set<String> next = new TreeSet<>();
+        SortedMap<String, String> next = new TreeMap<>();
         Optional<CommandIndex.Match> match = commandIndex.match(words);
         if (match.isEmpty() || match.get().wordCount() == words.size()) {
-            next.addAll(commandIndex.nextWords(words, role));
+            next.putAll(commandWords(commandIndex, words, role));
         }
         if (match.isEmpty() || !role.includes(match.get().entry().role())) {
             return next;
@@ -47,31 +61,47 @@ public final class CommandCompleter {
         CommandEntry entry = match.get().entry();
         List<String> arguments = words.subList(match.get().wordCount(), words.size());
         if (entry.name().equals("help")) {
-            return commandIndex.nextWords(arguments, role);
+            return commandWords(commandIndex, arguments, role);
         }
         if (entry.name().equals("watch") && !current.startsWith("-")) {
             return completeWatchedCommand(arguments, current, role);
         }
         try {
-            next.addAll(entry.withModel(model -> completeArguments(model, arguments, current)));
+            next.putAll(entry.withModel(model -> completeArguments(model, arguments, current)));
         } catch (SkepException e) {
             return next;
         }
         return next;
     }
 
-    private Set<String> completeWatchedCommand(List<String> arguments, String current, Role role) {
+    /** The description of a group, such as {@code service}, lists the group's commands. */
+    private static SortedMap<String, String> commandWords(CommandIndex index, List<String> words, Role role) {
+        SortedMap<String, String> described = new TreeMap<>();
+        for (String word : index.nextWords(words, role)) {
+            List<String> command =
+                    Stream.concat(words.stream(), Stream.of(word)).toList();
+            described.put(
+                    word,
+                    index.match(command)
+                            .filter(match -> match.wordCount() == command.size())
+                            .map(match -> match.entry().summary())
+                            .orElseGet(() -> String.join(", ", index.nextWords(command, role))));
+        }
+        return described;
+    }
+
+    private SortedMap<String, String> completeWatchedCommand(List<String> arguments, String current, Role role) {
         int start = 0;
         while (start < arguments.size() && arguments.get(start).startsWith("-")) {
             // Skip an option of watch and its value.
             start += 2;
         }
         return start > arguments.size()
-                ? Set.of()
+                ? new TreeMap<>()
                 : candidates(arguments.subList(start, arguments.size()), current, role);
     }
 
-    private static Set<String> completeArguments(CommandModel model, List<String> arguments, String current) {
+    private Map<String, String> completeArguments(CommandModel model, List<String> arguments, String current) {
         Set<String> usedOptions = new HashSet<>();
         OptionSpec optionAwaitingValue = null;
         int positionals = 0;
@@ -90,19 +120,24 @@ public final class CommandCompleter {
             }
         }
         if (optionAwaitingValue != null) {
-            return values(optionAwaitingValue);
+            return values(model, optionAwaitingValue, "", current);
         }
         if (optionsFirst && positionals > 0) {
-            return Set.of();
+            return Map.of();
         }
         if (current.startsWith("-")) {
             int equals = current.indexOf('=');
             OptionSpec option = equals > 0 ? model.spec().findOption(optionName(current)) : null;
             return option == null
                     ? unusedOptions(model, usedOptions)
-                    : prefixed(current.substring(0, equals + 1), values(option));
+                    : values(model, option, current.substring(0, equals + 1), current.substring(equals + 1));
         }
-        Set<String> values = parameterValues(model, positionals);
+        int index = positionals;
+        Map<String, String> values = model.spec().positionalParameters().stream()
+                .filter(parameter -> parameter.index().contains(index))
+                .findFirst()
+                .map(parameter -> values(model, parameter, "", current))
+                .orElse(Map.of());
         return values.isEmpty() && current.isEmpty() ? unusedOptions(model, usedOptions) : values;
     }
 
@@ -115,38 +150,36 @@ public final class CommandCompleter {
         return option.arity().max() > 0 && option.type() != boolean.class && option.type() != Boolean.class;
     }
 
-    private static Set<String> unusedOptions(CommandModel model, Set<String> usedOptions) {
-        Set<String> names = new TreeSet<>();
+    private static Map<String, String> unusedOptions(CommandModel model, Set<String> usedOptions) {
+        Map<String, String> names = new HashMap<>();
         for (OptionSpec option : model.spec().options()) {
             boolean allowed = option.isMultiValue() || !usedOptions.contains(option.longestName());
             if (!option.hidden() && allowed) {
-                names.add(option.longestName());
+                names.put(option.longestName(), option.description().length == 0 ? "" : option.description()[0]);
             }
         }
         return names;
     }
 
-    private static Set<String> parameterValues(CommandModel model, int index) {
-        for (PositionalParamSpec parameter : model.spec().positionalParameters()) {
-            if (parameter.index().contains(index)) {
-                return values(parameter);
-            }
-        }
-        return Set.of();
-    }
-
-    private static Set<String> values(ArgSpec argument) {
-        if (argument.completionCandidates() == null) {
-            return Set.of();
-        }
+    /** @param prefix precedes each value in the word, such as {@code --mode=} */
+    private Map<String, String> values(CommandModel model, ArgSpec argument, String prefix, String typed) {
         List<String> values = new ArrayList<>();
-        argument.completionCandidates().forEach(values::add);
-        return new TreeSet<>(values);
+        if (argument.completionCandidates() != null) {
+            argument.completionCandidates().forEach(values::add);
+        }
+        if (argument instanceof OptionSpec option) {
+            mixinValues(model.spec(), option.longestName()).forEach(values::add);
+        }
+        if (FILE_LABEL.matcher(argument.paramLabel()).find()) {
+            values.addAll(fileNames.apply(typed));
+        }
+        return values.stream().distinct().collect(Collectors.toMap(value -> prefix + value, value -> ""));
     }
 
-    private static Set<String> prefixed(String prefix, Set<String> values) {
-        Set<String> prefixed = new TreeSet<>();
-        values.forEach(value -> prefixed.add(prefix + value));
-        return prefixed;
+    private static Stream<String> mixinValues(CommandSpec spec, String option) {
+        return spec.mixins().values().stream()
+                .flatMap(mixin -> mixin.userObject() instanceof OptionValues source
+                        ? source.valuesOf(option).stream()
+                        : mixinValues(mixin, option));
     }
 }

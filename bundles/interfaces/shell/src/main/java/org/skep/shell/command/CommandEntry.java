@@ -2,7 +2,9 @@ package org.skep.shell.command;
 
 import java.util.List;
 import java.util.function.Function;
+import org.skep.api.SkepException;
 import org.skep.api.command.Role;
+import picocli.CommandLine.Command;
 
 /** A command that the shell can run, either provided by a bundle or built in. */
 public interface CommandEntry {
@@ -20,6 +22,18 @@ public interface CommandEntry {
 
     default String name() {
         return names().get(0);
+    }
+
+    /** Returns the first line of the description. Further lines appear only in the command's own help. */
+    default String summary() {
+        try (Lease lease = open()) {
+            Command annotation = lease.command().getClass().getAnnotation(Command.class);
+            return annotation == null || annotation.description().length == 0
+                    ? ""
+                    : annotation.description()[0];
+        } catch (SkepException e) {
+            return "(not available)";
+        }
     }
 
     /** Applies a function to the picocli model of the command. */

@@ -25,6 +25,7 @@ import org.skep.api.command.Candidates;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Role;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StatusSource;
 import org.skep.control.access.Permission;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,9 @@ public final class CommandRegistry implements CommandProvider {
     private final Map<ServiceReference<ShellCommand>, PooledCommand> commands = new ConcurrentSkipListMap<>();
     private final Map<String, ComponentServiceObjects<Candidates>> candidates = new ConcurrentHashMap<>();
     private volatile List<CommandEntry> entries = List.of();
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    private volatile List<StatusSource> statusSources = List.of();
 
     @Activate
     public CommandRegistry(BundleContext context, @Reference ServiceComponentRuntime components) {
@@ -101,6 +105,11 @@ public final class CommandRegistry implements CommandProvider {
     /** Returns the component name, which Declarative Services sets to the class name by default. */
     private static String className(ComponentServiceObjects<Candidates> objects) {
         return String.valueOf(objects.getServiceReference().getProperty(ComponentConstants.COMPONENT_NAME));
+    }
+
+    @Override
+    public List<StatusSource> statusSources() {
+        return statusSources;
     }
 
     @Override

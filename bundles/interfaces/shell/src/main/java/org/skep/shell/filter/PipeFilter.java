@@ -1,5 +1,6 @@
 package org.skep.shell.filter;
 
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -7,6 +8,8 @@ import java.util.function.Consumer;
  * {@code service logs -f} appear without delay.
  */
 public interface PipeFilter {
+
+    Set<String> NAMES = Set.of("grep", "head", "sort", "tail", "wc");
 
     /** Called after the options are parsed, before the first line. */
     void start(Consumer<String> next);

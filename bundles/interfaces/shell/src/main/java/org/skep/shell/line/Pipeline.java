@@ -1,14 +1,17 @@
 package org.skep.shell.line;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Commands connected by pipes.
  *
  * @param condition when to run the pipeline, depending on the exit status of the previous one
  * @param stages the words of each command; neither list is empty
+ * @param input the here-document that the first command reads
  */
-public record Pipeline(Condition condition, List<List<ShellWord>> stages) {
+public record Pipeline(Condition condition, List<List<ShellWord>> stages, Optional<String> input) {
 
     public Pipeline {
         stages = List.copyOf(stages);
@@ -22,6 +25,14 @@ public record Pipeline(Condition condition, List<List<ShellWord>> stages) {
         AFTER_SUCCESS,
         /** {@code ||} */
         AFTER_FAILURE
+    }
+
+    /** Returns a command line with the same words. */
+    public String quoted() {
+        return stages.stream()
+                .map(words ->
+                        words.stream().map(word -> ShellLine.quote(word.text())).collect(Collectors.joining(" ")))
+                .collect(Collectors.joining(" | "));
     }
 
     public int start() {

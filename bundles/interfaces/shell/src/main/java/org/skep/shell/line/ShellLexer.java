@@ -1,7 +1,11 @@
 package org.skep.shell.line;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
@@ -15,15 +19,22 @@ final class ShellLexer {
     /** A backslash followed only by white space. The next line may start with a pasted {@code > } prompt. */
     private static final Pattern CONTINUATION = Pattern.compile("\\\\[ \t\r]*(\n(?:> )?|\\z)");
 
+    private static final Pattern HERE_DOCUMENT =
+            Pattern.compile("<<(?<tabs>-)?[ \t]*(?<quote>['\"]?)(?<name>[\\w.-]++)\\k<quote>(?![^\\s;|&])");
+
     private final String text;
     private final boolean lenient;
+    private final Variables variables;
     private final List<Token> tokens = new ArrayList<>();
+    private final Deque<HereDocument> openDocuments = new ArrayDeque<>();
+    private final Map<HereDocument, HereDocument.Body> bodies = new LinkedHashMap<>();
     private int position;
     private boolean wordHasTemplate;
 
     /** @param lenient whether to tolerate syntax errors, for completion and for masking secrets */
-    ShellLexer(String text, boolean lenient) {
+    ShellLexer(String text, boolean lenient, Variables variables) {
         this.text = text;
+        this.variables = variables;
         this.lenient = lenient;
     }
 
@@ -38,8 +49,13 @@ final class ShellLexer {
                 position++;
             } else if (c == '#') {
                 skipComment();
-            } else if (c == '\n' || c == ';') {
+            } else if (c == '\n') {
                 addOperator(";", 1);
+                readBodies();
+            } else if (c == ';') {
+                addOperator(";", 1);
+            } else if (text.startsWith("<<", position)) {
+                readHereDocument();
             } else if (c == '|') {
                 addOperator(text.startsWith("||", position) ? "||" : "|");
             } else if (text.startsWith("&&", position)) {
@@ -55,10 +71,62 @@ final class ShellLexer {
                 throw ShellLine.syntaxError(
                         "'" + c + "' is not supported: the shell has no redirection", "quote it to use it literally");
             } else {
-                tokens.add(new Token(readWord(), null));
+                tokens.add(new Token(readWord(), null, null));
             }
         }
+        readBodies();
         return tokens;
+    }
+
+    /** Returns the here-documents in their order. Call {@link #tokens} first. */
+    Map<HereDocument, HereDocument.Body> bodies() {
+        return bodies;
+    }
+
+    private void readHereDocument() {
+        Matcher operator = HERE_DOCUMENT.matcher(text).region(position, text.length());
+        if (operator.lookingAt()) {
+            HereDocument document = new HereDocument(
+                    operator.group("name"),
+                    !operator.group("quote").isEmpty(),
+                    operator.group("tabs") != null,
+                    position);
+            openDocuments.add(document);
+            tokens.add(new Token(null, null, document));
+            position = operator.end();
+        } else if (lenient) {
+            position += 2;
+        } else {
+            throw ShellLine.syntaxError("'<<' requires a word that ends the here-document", "for example, <<EOF");
+        }
+    }
+
+    private void readBodies() {
+        while (!openDocuments.isEmpty()) {
+            HereDocument document = openDocuments.remove();
+            bodies.put(document, readBody(document));
+        }
+    }
+
+    private HereDocument.Body readBody(HereDocument document) {
+        int start = position;
+        StringBuilder body = new StringBuilder();
+        while (position < text.length()) {
+            int lineStart = position;
+            int lineEnd = text.indexOf('\n', position);
+            String line = text.substring(position, lineEnd < 0 ? text.length() : lineEnd);
+            position = lineEnd < 0 ? text.length() : lineEnd + 1;
+            if (document.endsAt(line)) {
+                String lines = body.toString();
+                return new HereDocument.Body(document.literal() ? lines : variables.replace(lines), start, lineStart);
+            }
+            body.append(document.unindent(line)).append('\n');
+        }
+        if (!lenient) {
+            throw SkepException.user(
+                    ShellLine.UNCLOSED, "the here-document has no end", "add a line with only " + document.delimiter());
+        }
+        return new HereDocument.Body(body.toString(), start, position);
     }
 
     /**
@@ -78,7 +146,7 @@ final class ShellLexer {
     }
 
     private void addOperator(String operator, int length) {
-        tokens.add(new Token(null, operator));
+        tokens.add(new Token(null, operator, null));
         position += length;
     }
 
@@ -105,9 +173,10 @@ final class ShellLexer {
                 readTemplateAction(word);
             } else if (isBlank(c) || "\n;|".indexOf(c) >= 0 || c == '&' && !isAmpersandPartOfWord()) {
                 break;
+            } else if (position == start + 1 && text.startsWith("-<<", start)) {
+                break;
             } else {
-                word.append(c);
-                position++;
+                position = variables.append(text, position, word);
             }
         }
         if (!lenient) {
@@ -146,7 +215,7 @@ final class ShellLexer {
             if (c == '\\' && position < text.length() && "\"\\".indexOf(text.charAt(position)) >= 0) {
                 word.append(text.charAt(position++));
             } else {
-                word.append(c);
+                position = variables.append(text, position - 1, word);
             }
         }
         reportUnclosed('"');
@@ -186,7 +255,7 @@ final class ShellLexer {
         wordHasTemplate = true;
         int end = text.indexOf("}}", position);
         int stop = end < 0 ? position + 2 : end + 2;
-        word.append(text, position, stop);
+        word.append(variables.replace(text.substring(position, stop)));
         position = stop;
     }
 

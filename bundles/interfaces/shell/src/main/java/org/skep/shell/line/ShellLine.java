@@ -1,17 +1,21 @@
 package org.skep.shell.line;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.shell.line.Pipeline.Condition;
 
 /**
- * A parsed command line. The syntax has only words, quotes, {@code | ; && ||} and {@code #}. There is no expansion and
- * no redirection.
+ * A parsed command line. The syntax has only words, quotes, {@code | ; && ||}, {@code #}, here-documents and the
+ * {@link Variables} of batch files.
  */
-public record ShellLine(String text, List<Pipeline> pipelines) {
+public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument, HereDocument.Body> documents) {
 
     /** A longer line is assumed to be a mistake, such as a binary file on standard input. */
     public static final int MAX_LENGTH = 64 * 1024;
@@ -27,32 +31,59 @@ public record ShellLine(String text, List<Pipeline> pipelines) {
 
     public ShellLine {
         pipelines = List.copyOf(pipelines);
+        documents = Collections.unmodifiableMap(new LinkedHashMap<>(documents));
     }
 
     /** @throws SkepException if the text has a syntax error */
     public static ShellLine parse(String text) {
-        if (text.length() > MAX_LENGTH) {
-            throw syntaxError(
-                    "the line has " + text.length() + " characters", "at most " + MAX_LENGTH + " are accepted");
-        }
+        return parse(text, Variables.NONE);
+    }
+
+    public static ShellLine parse(String text, Variables variables) {
+        requireLength(text.length(), text.contains("<<") ? HereDocument.MAX_LENGTH : MAX_LENGTH);
         rejectBinary(text);
-        return parse(text, /* lenient= */ false);
+        ShellLine line = parse(text, /* lenient= */ false, variables);
+        int documents = line.documents().values().stream()
+                .mapToInt(body -> body.end() - body.start())
+                .sum();
+        requireLength(text.length() - documents, MAX_LENGTH);
+        for (Pipeline pipeline : line.pipelines()) {
+            pipeline.stages()
+                    .forEach(words -> UnsupportedSyntax.check(
+                            words.stream().map(line::raw).toList()));
+        }
+        return line;
+    }
+
+    private static void requireLength(int length, int limit) {
+        if (length > limit) {
+            throw syntaxError("the line has " + length + " characters", "at most " + limit + " are accepted");
+        }
     }
 
     /** Like {@link #parse}, but tolerates syntax errors. */
     public static ShellLine parseLenient(String text) {
-        return parse(text, /* lenient= */ true);
+        return parse(text, /* lenient= */ true, Variables.NONE);
     }
 
-    private static ShellLine parse(String text, boolean lenient) {
+    private static ShellLine parse(String text, boolean lenient, Variables variables) {
+        ShellLexer lexer = new ShellLexer(text, lenient, variables);
         List<Pipeline> pipelines = new ArrayList<>();
         Condition condition = Condition.ALWAYS;
         List<List<ShellWord>> stages = new ArrayList<>();
         List<ShellWord> words = new ArrayList<>();
+        Optional<String> input = Optional.empty();
         String operator = "";
-        for (Token token : new ShellLexer(text, lenient).tokens()) {
+        for (Token token : lexer.tokens()) {
             if (token.word() != null) {
                 words.add(token.word());
+                continue;
+            }
+            if (token.document() != null) {
+                require(
+                        lenient || !words.isEmpty() && stages.isEmpty() && input.isEmpty(),
+                        "a here-document must follow the first command of a pipeline, and only once");
+                input = Optional.of(lexer.bodies().get(token.document()).text());
                 continue;
             }
             if (!token.operator().equals(";") || !stages.isEmpty()) {
@@ -67,9 +98,10 @@ public record ShellLine(String text, List<Pipeline> pipelines) {
                 continue;
             }
             if (!stages.isEmpty()) {
-                pipelines.add(new Pipeline(condition, stages));
+                pipelines.add(new Pipeline(condition, stages, input));
                 stages.clear();
             }
+            input = Optional.empty();
             condition = condition(operator);
         }
         require(
@@ -79,19 +111,24 @@ public record ShellLine(String text, List<Pipeline> pipelines) {
             stages.add(words);
         }
         if (!stages.isEmpty()) {
-            pipelines.add(new Pipeline(condition, stages));
+            pipelines.add(new Pipeline(condition, stages, input));
         }
-        return new ShellLine(text, pipelines);
+        return new ShellLine(text, pipelines, lexer.bodies());
+    }
+
+    /** Returns a word as it was written, with its quotes and variables. */
+    public String raw(ShellWord word) {
+        return text.substring(word.start(), word.end());
     }
 
     /** Parses the last command of an incomplete line, for completion. */
     public static PartialCommand parsePartial(String text) {
         List<ShellWord> words = new ArrayList<>();
         boolean piped = false;
-        for (Token token : new ShellLexer(text, /* lenient= */ true).tokens()) {
+        for (Token token : new ShellLexer(text, /* lenient= */ true, Variables.NONE).tokens()) {
             if (token.word() != null) {
                 words.add(token.word());
-            } else {
+            } else if (token.operator() != null) {
                 words.clear();
                 piped = token.operator().equals("|");
             }
@@ -119,7 +156,7 @@ public record ShellLine(String text, List<Pipeline> pipelines) {
         return errorCode(text).equals(CONTINUED);
     }
 
-    /** Whether the text needs another line, because of a line continuation or an unclosed quote. */
+    /** Whether the text needs another line, because of a line continuation, a quote or a here-document. */
     public static boolean isIncomplete(String text) {
         return Set.of(UNCLOSED, CONTINUED).contains(errorCode(text));
     }
@@ -178,6 +215,6 @@ public record ShellLine(String text, List<Pipeline> pipelines) {
      */
     public record PartialCommand(List<String> before, ShellWord current, boolean piped) {}
 
-    /** Either a word or an operator. */
-    record Token(ShellWord word, String operator) {}
+    /** A word, an operator or a here-document. The other two are null. */
+    record Token(ShellWord word, String operator, HereDocument document) {}
 }

@@ -1,5 +1,6 @@
 package org.skep.shell.local;
 
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -23,6 +24,21 @@ record LocalPromptReader(FrameSender sender, InputStream in, PrintStream err) im
             // Echo was off, so the terminal did not show the line break.
             err.print("\n");
         }
+    }
+
+    /** Only Ctrl-D ends the input, because the system's shell would run the rest of a pasted text. */
+    @Override
+    public InputStream readInput(boolean hidden) {
+        if (hidden) {
+            sender.send(Frames.TERMINAL, "hidden");
+        }
+        err.print("Type or paste the " + (hidden ? "hidden value" : "input") + ", and end it with Ctrl-D.\n");
+        return new FilterInputStream(in) {
+            @Override
+            public void close() {
+                sender.send(Frames.TERMINAL, "");
+            }
+        };
     }
 
     @Override

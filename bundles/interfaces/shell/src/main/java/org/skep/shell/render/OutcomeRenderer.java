@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.api.command.Abbreviated;
 import org.skep.api.command.Column;
 import org.skep.api.command.Outcome;
 import org.skep.shell.budget.ResponseBudget;
@@ -46,7 +47,7 @@ public final class OutcomeRenderer {
         }
         if (outcome instanceof Outcome.Table<?> table) {
             return budget.reserve(table, TableSize.of(table.rows().size(), table.options()), () -> {
-                printTable(table, out);
+                printTable(table, session);
                 return 0;
             });
         }
@@ -130,10 +131,11 @@ public final class OutcomeRenderer {
         session.err().flush();
     }
 
-    private static <T> void printTable(Outcome.Table<T> table, PrintStream out) {
+    private static <T> void printTable(Outcome.Table<T> table, ShellSession session) {
+        PrintStream out = session.out();
         String format = table.options().format();
         if (format.isEmpty() || format.equals(TABLE)) {
-            printDefaultTable(table, out);
+            printDefaultTable(table, session);
         } else if (format.equals("json")) {
             printLines(out, table.rows().stream().map(row -> Json.compact(fields(table, row, true))));
         } else if (format.equals("yaml")) {
@@ -148,26 +150,36 @@ public final class OutcomeRenderer {
         }
     }
 
-    private static <T> void printDefaultTable(Outcome.Table<T> table, PrintStream out) {
+    private static <T> void printDefaultTable(Outcome.Table<T> table, ShellSession session) {
         if (table.options().quiet()) {
             Column<T> first = table.columns().get(0);
             printLines(
-                    out, table.rows().stream().map(row -> toText(first.value().apply(row))));
+                    session.out(),
+                    table.rows().stream().map(row -> toText(first.value().apply(row))));
         } else {
-            printAlignedTable(table, out);
+            printAlignedTable(table, session);
         }
     }
 
-    private static <T> void printAlignedTable(Outcome.Table<T> table, PrintStream out) {
+    private static <T> void printAlignedTable(Outcome.Table<T> table, ShellSession session) {
         List<Column<T>> shown = table.columns().stream().filter(Column::shown).toList();
         List<String> lines = new ArrayList<>();
         lines.add(shown.stream().map(Column::header).collect(Collectors.joining("\t")));
         for (T row : table.rows()) {
             lines.add(shown.stream()
-                    .map(column -> toCell(column.value().apply(row)))
+                    .map(column -> column.value().apply(row))
+                    .map(value -> toCell(
+                            session.screen().isPresent() && value instanceof Abbreviated text
+                                    ? text.complete()
+                                    : value))
                     .collect(Collectors.joining("\t")));
         }
-        printLines(out, TableLayout.align(lines));
+        printLines(
+                session.out(),
+                session.screen()
+                        .map(screen -> TerminalTable.layOut(
+                                lines, screen, !table.options().noTrunc()))
+                        .orElseGet(() -> TableLayout.align(lines)));
     }
 
     private static <T> void printTemplateTable(Outcome.Table<T> table, String format, PrintStream out) {

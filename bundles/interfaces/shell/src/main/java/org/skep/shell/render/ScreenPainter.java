@@ -1,6 +1,7 @@
 package org.skep.shell.render;
 
 import java.io.PrintStream;
+import org.jline.utils.AttributedString;
 import org.skep.api.command.Session.Screen;
 
 /** Replaces the contents of the screen. */
@@ -18,7 +19,9 @@ public final class ScreenPainter {
     }
 
     private static String truncate(String text, int width) {
-        // Do not truncate a line with escape sequences, because its length is not its width on the screen.
-        return text.length() <= width || text.indexOf('\u001b') >= 0 ? text : text.substring(0, Math.max(0, width));
+        AttributedString styled = AttributedString.fromAnsi(text);
+        return styled.columnLength() <= width
+                ? text
+                : styled.columnSubSequence(0, Math.max(0, width)).toAnsi();
     }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jline.reader.impl.history.DefaultHistory;
+import org.skep.shell.line.InlineInput;
 
 /** A command history that masks secrets. */
 final class MaskedHistory extends DefaultHistory {
@@ -17,7 +18,10 @@ final class MaskedHistory extends DefaultHistory {
 
     @Override
     public void add(Instant time, String line) {
-        super.add(time, mask.apply(line));
+        // Running the masked line again would store the mask as a secret or a config.
+        if (InlineInput.mask(line).equals(line)) {
+            super.add(time, mask.apply(line));
+        }
     }
 
     List<String> lines() {

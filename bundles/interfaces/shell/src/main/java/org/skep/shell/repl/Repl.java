@@ -6,17 +6,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.jline.reader.Candidate;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReader.Option;
-import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.Widget;
 import org.jline.terminal.Terminal;
 import org.jline.utils.NonBlockingReader;
+import org.jline.widget.AutosuggestionWidgets;
+import org.skep.api.command.StatusSource;
 import org.skep.api.command.StillRunning;
 import org.skep.shell.command.CommandCompleter;
 import org.skep.shell.run.Shell;
@@ -30,6 +32,7 @@ public final class Repl {
     private static final Logger LOG = LoggerFactory.getLogger(Repl.class);
     private static final String PROMPT = "swarm> ";
     private static final int HISTORY_SIZE = 1000;
+    private static final int DESCRIPTION_MARGIN = 6;
 
     /** The line limit of a Linux terminal. */
     private static final int MAX_TYPED_LENGTH = 4096;
@@ -39,7 +42,8 @@ public final class Repl {
     private final ShellSession session;
     private final CommandCompleter completer;
     private final MaskedHistory history;
-    private final LineReader reader;
+    private final PromptLineReader reader;
+    private final Supplier<List<StatusSource>> statusSources;
     private boolean tooLong;
 
     /**
@@ -50,27 +54,30 @@ public final class Repl {
         this.runner = runner;
         this.terminal = terminal;
         this.session = session;
-        completer = new CommandCompleter(() -> shell.commandIndex(session));
+        completer = new CommandCompleter(
+                () -> shell.commandIndex(session), prefix -> session.files().startingWith(prefix));
+        statusSources = () -> shell.statusSources(session);
         history = new MaskedHistory(shell::mask);
         session.history(history::lines);
-        reader = LineReaderBuilder.builder()
-                .terminal(terminal)
-                .appName("skep")
-                .parser(new JLineParser())
-                .completer((line, parsed, candidates) -> complete(parsed, candidates))
-                .history(history)
-                .variable(LineReader.SECONDARY_PROMPT_PATTERN, "> ")
+        reader = new PromptLineReader(terminal);
+        reader.setParser(new JLineParser());
+        reader.setCompleter((line, parsed, candidates) -> complete(parsed, candidates));
+        reader.setHistory(history);
+        reader.variable(LineReader.SECONDARY_PROMPT_PATTERN, "> ")
                 .variable(LineReader.HISTORY_SIZE, HISTORY_SIZE)
                 .variable(LineReader.HISTORY_FILE_SIZE, HISTORY_SIZE)
                 .option(Option.DISABLE_EVENT_EXPANSION, true)
                 .option(Option.HISTORY_IGNORE_SPACE, true)
                 .option(Option.HISTORY_TIMESTAMPED, false)
-                .option(Option.AUTO_FRESH_LINE, false)
-                .build();
+                .option(Option.AUTO_FRESH_LINE, false);
         Widget insert = reader.getBuiltinWidgets().get(LineReader.SELF_INSERT);
         reader.getWidgets().put(LineReader.SELF_INSERT, () -> insert(insert));
-        if (!session.screen().map(screen -> screen.colour()).orElse(false)) {
+        if (session.screen().map(screen -> screen.colour()).orElse(false)) {
+            // Without colours, a suggestion would look like typed text.
+            new AutosuggestionWidgets(reader).enable();
+        } else {
             reader.setVariable(LineReader.COMPLETION_STYLE_STARTING, "default");
+            reader.setVariable(LineReader.COMPLETION_STYLE_DESCRIPTION, "default");
         }
         if (createHistoryFile(historyFile)) {
             reader.setVariable(LineReader.HISTORY_FILE, historyFile);
@@ -124,10 +131,17 @@ public final class Repl {
 
     /** Returns when the user exits or the connection closes. */
     public void run() {
+        try (PromptStatus status = new PromptStatus(statusSources, session, reader)) {
+            status.printBanner();
+            readCommands(status);
+        }
+    }
+
+    private void readCommands(PromptStatus status) {
         while (!session.isExitRequested()) {
             try {
                 tooLong = false;
-                String line = reader.readLine(PROMPT);
+                String line = status.whileShown(() -> reader.readLine(PROMPT));
                 if (tooLong) {
                     // Never run a truncated command.
                     session.err()
@@ -168,16 +182,25 @@ public final class Repl {
         void run(String line) throws InterruptedException;
     }
 
+    private static String abbreviate(String text, int width) {
+        return text.length() <= width ? text : text.substring(0, width - 1) + "\u2026";
+    }
+
     private void complete(ParsedLine parsed, List<Candidate> candidates) {
         try {
             JLineParser.Parsed typed = (JLineParser.Parsed) parsed;
-            Set<String> words =
+            Map<String, String> words =
                     session.principal().get(() -> completer.candidates(typed.partialCommand(), session.role()));
-            for (String word : words) {
-                // JLine appends a space to a complete candidate, but a value must follow "=" directly.
-                boolean complete = !word.endsWith("=");
-                candidates.add(new Candidate(word, word, null, null, null, null, complete));
-            }
+            // JLine omits all descriptions if one description does not fit.
+            int room = terminal.getWidth()
+                    - DESCRIPTION_MARGIN
+                    - words.keySet().stream().mapToInt(String::length).max().orElse(0);
+            words.forEach((word, description) -> {
+                // JLine appends a space to a complete candidate, but more text must follow "=" and "/" directly.
+                boolean complete = !word.endsWith("=") && !word.endsWith("/");
+                String shown = description.isEmpty() || room <= 1 ? null : abbreviate(description, room);
+                candidates.add(new Candidate(word, word, null, shown, null, null, complete));
+            });
         } catch (RuntimeException | LinkageError e) {
             LOG.debug("completion failed", e);
         }

@@ -1,11 +1,13 @@
 package org.skep.shell.run;
 
 import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.skep.api.SkepException;
 import org.skep.shell.command.CommandEntry;
-import picocli.CommandLine;
+import org.skep.shell.command.CommandIndex;
+import org.skep.shell.session.ShellSession;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Help.Column;
@@ -24,8 +26,29 @@ final class CommandListing {
     static String of(Collection<CommandEntry> entries, int width) {
         Map<String, String> descriptionsByName = new TreeMap<>();
         for (CommandEntry entry : entries) {
-            descriptionsByName.put(entry.name(), description(entry));
+            descriptionsByName.put(entry.name(), entry.summary());
         }
+        return format(descriptionsByName, width);
+    }
+
+    /** Returns the output of {@code help} without arguments. On a terminal, the topics fit on one screen. */
+    static String overview(CommandIndex index, boolean all, ShellSession session) {
+        if (all || session.screen().isEmpty()) {
+            return "Commands:\n\n" + of(index.visibleTo(session.role()), session.width())
+                    + "\nRun 'help COMMAND' or 'COMMAND --help' for details. Join commands with ; && ||\n"
+                    + "and pipe them into grep, head, sort, tail, wc.\n";
+        }
+        Map<String, String> usage = new LinkedHashMap<>();
+        usage.put("help service", "List the commands of a group");
+        usage.put("help service ls", "Show the flags of a command");
+        usage.put("help --all", "List every command");
+        usage.put("Tab", "Complete a command, a flag or a name");
+        return "Commands by task:\n\n"
+                + format(HelpTopics.group(index.nextWords(List.of(), session.role())), session.width())
+                + "\nMore help:\n\n" + format(usage, session.width());
+    }
+
+    private static String format(Map<String, String> descriptionsByName, int width) {
         int nameWidth = INDENT
                 + descriptionsByName.keySet().stream()
                         .mapToInt(String::length)
@@ -39,17 +62,5 @@ final class CommandListing {
                 new Column(descriptionWidth, 0, Column.Overflow.WRAP));
         descriptionsByName.forEach(table::addRowValues);
         return table.toString();
-    }
-
-    /** Returns the first line of the description. Further lines appear only in the command's own help. */
-    private static String description(CommandEntry entry) {
-        try (CommandEntry.Lease lease = entry.open()) {
-            CommandLine.Command annotation = lease.command().getClass().getAnnotation(CommandLine.Command.class);
-            return annotation == null || annotation.description().length == 0
-                    ? ""
-                    : annotation.description()[0];
-        } catch (SkepException e) {
-            return "(not available)";
-        }
     }
 }

@@ -15,6 +15,8 @@ import org.skep.api.command.RunsProgram;
 import org.skep.api.text.Secrecy;
 import org.skep.shell.command.CommandIndex;
 import org.skep.shell.command.CommandModel;
+import org.skep.shell.line.HereDocument;
+import org.skep.shell.line.InlineInput;
 import org.skep.shell.line.Pipeline;
 import org.skep.shell.line.ShellLine;
 import org.skep.shell.line.ShellWord;
@@ -41,7 +43,8 @@ final class CommandMasker {
 
     String mask(String line) {
         // A line that is too long to run is truncated.
-        return mask(ShellLine.parseLenient(line.substring(0, Math.min(line.length(), ShellLine.MAX_LENGTH))));
+        String text = InlineInput.mask(line.substring(0, Math.min(line.length(), HereDocument.MAX_LENGTH)));
+        return mask(ShellLine.parseLenient(text.substring(0, Math.min(text.length(), ShellLine.MAX_LENGTH))));
     }
 
     private String mask(ShellLine line) {

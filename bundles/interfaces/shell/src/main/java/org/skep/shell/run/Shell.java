@@ -1,7 +1,5 @@
 package org.skep.shell.run;
 
-import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,12 +12,11 @@ import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScope;
+import org.skep.api.command.StatusSource;
 import org.skep.api.command.StillRunning;
-import org.skep.api.file.IoReasons;
 import org.skep.shell.audit.Audit;
 import org.skep.shell.audit.AuditEvent;
 import org.skep.shell.budget.ResponseBudget;
@@ -32,12 +29,11 @@ import org.skep.shell.command.CommandIndex;
 import org.skep.shell.command.CommandModel;
 import org.skep.shell.command.CommandProvider;
 import org.skep.shell.filter.PipeFilter;
-import org.skep.shell.line.LineInput;
 import org.skep.shell.line.Pipeline;
 import org.skep.shell.line.ShellLine;
 import org.skep.shell.line.ShellWord;
+import org.skep.shell.line.Variables;
 import org.skep.shell.render.OutcomeRenderer;
-import org.skep.shell.render.Pager;
 import org.skep.shell.session.ShellSession;
 import org.skep.shell.users.UserScopes;
 import org.skep.template.Template;
@@ -49,12 +45,6 @@ import picocli.CommandLine.ParameterException;
 /** Runs command lines, whether they come from the interactive prompt, a single SSH command or a script. */
 @Component(service = Shell.class)
 public final class Shell implements Interpreter {
-
-    /** Exit status: the operation failed. */
-    public static final int FAILED = 1;
-
-    /** Exit status: the command line is invalid. */
-    public static final int USAGE_ERROR = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(Shell.class);
 
@@ -85,10 +75,10 @@ public final class Shell implements Interpreter {
 
     /** Returns the exit status: 0, {@link #FAILED} or {@link #USAGE_ERROR}. */
     @Override
-    public int run(String text, ShellSession session) throws InterruptedException {
+    public int run(String text, Variables variables, ShellSession session) throws InterruptedException {
         ShellLine line;
         try {
-            line = ShellLine.parse(text);
+            line = parse(text, variables);
         } catch (SkepException e) {
             renderer.printError(e, session);
             auditCommand(session, text, USAGE_ERROR, e.code(), Duration.ZERO);
@@ -103,13 +93,44 @@ public final class Shell implements Interpreter {
                         case AFTER_FAILURE -> status != 0;
                     };
             if (shouldRun) {
-                status = runAudited(pipeline, line.text().substring(pipeline.start(), pipeline.end()), session);
+                // The audit log shows what ran, so the log has the values of variables.
+                String audited = variables.equals(Variables.NONE)
+                        ? text.substring(pipeline.start(), pipeline.end())
+                        : pipeline.quoted();
+                status = runAudited(pipeline, audited, session);
             }
             if (session.isExitRequested()) {
                 break;
             }
         }
         return status;
+    }
+
+    private static ShellLine parse(String text, Variables variables) {
+        ShellLine line = ShellLine.parse(text, variables);
+        variables.requireNoCommandLine(line);
+        return line;
+    }
+
+    @Override
+    public List<String> check(String text, Variables variables, ShellSession session) throws InterruptedException {
+        List<Pipeline> pipelines;
+        try {
+            pipelines = parse(text, variables).pipelines();
+        } catch (SkepException e) {
+            return List.of(e.line());
+        }
+        List<String> errors = new ArrayList<>();
+        for (Pipeline pipeline : pipelines) {
+            try (PreparedPipeline prepared = prepare(pipeline, session)) {
+                errors.addAll(prepared.check(pipeline.input(), session, this));
+            } catch (UsageException e) {
+                errors.add(e.getMessage());
+            } catch (SkepException e) {
+                errors.add(e.line());
+            }
+        }
+        return errors;
     }
 
     private int runAudited(Pipeline pipeline, String text, ShellSession session) throws InterruptedException {
@@ -162,102 +183,31 @@ public final class Shell implements Interpreter {
     }
 
     private int runPipeline(Pipeline pipeline, ShellSession session) throws InterruptedException {
+        try (PreparedPipeline prepared = prepare(pipeline, session)) {
+            return prepared.run(pipeline.input(), session, this::execute);
+        }
+    }
+
+    private int execute(PreparedStage stage, ShellSession session) throws InterruptedException {
+        if (stage.command() instanceof ShellCommand shellCommand) {
+            return BundleCall.run(
+                    shellCommand, running -> renderer.render(stage.suggestions().run(running, session), session));
+        }
+        return ((Builtin) stage.command()).run(session, this);
+    }
+
+    private PreparedPipeline prepare(Pipeline pipeline, ShellSession session) {
         CommandIndex index = commandIndex();
-        try (OpenStages openStages = new OpenStages()) {
+        PreparedPipeline prepared = new PreparedPipeline();
+        try {
             for (List<ShellWord> stage : pipeline.stages()) {
-                openStages.add(prepare(stage.stream().map(ShellWord::text).toList(), index, session));
+                prepared.add(prepare(stage.stream().map(ShellWord::text).toList(), index, session));
             }
-            // "... | grep --help" prints grep's help, but "service create --help | grep env" filters the help text.
-            Optional<PreparedStage> helpRequest = openStages.stages.stream()
-                    .skip(1)
-                    .filter(stage -> stage.command() instanceof HelpText)
-                    .findFirst();
-            return helpRequest.isPresent()
-                    ? execute(helpRequest.get().command(), session)
-                    : run(openStages.stages, session);
+            return prepared;
+        } catch (RuntimeException | Error e) {
+            prepared.close();
+            throw e;
         }
-    }
-
-    private int run(List<PreparedStage> stages, ShellSession session) throws InterruptedException {
-        boolean filtersOnly = stages.get(0).command() instanceof PipeFilter;
-        List<PipeFilter> filters = new ArrayList<>();
-        for (PreparedStage stage : filtersOnly ? stages : stages.subList(1, stages.size())) {
-            if (!(stage.command() instanceof PipeFilter filter)) {
-                throw new UsageException(
-                        "PIPE_INVALID",
-                        "'" + stage.name() + "' does not read from a pipe (grep, head, sort, tail and wc do)");
-            }
-            filters.add(filter);
-        }
-        if (filters.isEmpty()) {
-            return execute(stages.get(0).command(), session);
-        }
-        FilterChain pipe;
-        try {
-            pipe = new FilterChain(filters, text -> session.out().print(text + "\n"));
-        } catch (SkepException e) {
-            throw UsageException.of(e);
-        }
-        if (filtersOnly) {
-            return filterStdin(pipe, session);
-        }
-        int commandStatus = runIntoPipe(stages.get(0).command(), pipe, session);
-        int filterStatus = pipe.end();
-        return commandStatus != 0 ? commandStatus : filterStatus;
-    }
-
-    private int runIntoPipe(Object command, FilterChain pipe, ShellSession session) throws InterruptedException {
-        ShellSession pipedSession = session.withOutput(pipe.input());
-        int status = command instanceof Builtin builtin && builtin.hasSideEffects()
-                ? execute(command, pipedSession)
-                : runUntilSatisfied(command, pipe, pipedSession);
-        pipedSession.out().flush();
-        return status;
-    }
-
-    /** Interrupts the command when a filter such as "head" needs no more input, because the command may never end. */
-    private int runUntilSatisfied(Object command, FilterChain pipe, ShellSession pipedSession)
-            throws InterruptedException {
-        try {
-            pipe.onSatisfied(Thread.currentThread()::interrupt);
-            return execute(command, pipedSession);
-        } catch (InterruptedException e) {
-            if (!pipe.isSatisfied()) {
-                throw e;
-            }
-            return 0;
-        } catch (SkepException e) {
-            if (!pipe.isSatisfied() || !e.code().equals(ErrorCodes.INTERRUPTED)) {
-                throw e;
-            }
-            return 0;
-        } finally {
-            pipe.onSatisfied(() -> {});
-            if (pipe.isSatisfied()) {
-                Thread.interrupted();
-            }
-        }
-    }
-
-    private static int filterStdin(FilterChain pipe, ShellSession session) throws InterruptedException {
-        try {
-            LineInput lines = new LineInput(session.in());
-            for (String line = lines.next(); line != null && !pipe.isSatisfied(); line = lines.next()) {
-                pipe.acceptLine(line);
-            }
-            return pipe.end();
-        } catch (InterruptedIOException e) {
-            throw new InterruptedException();
-        } catch (IOException e) {
-            throw SkepException.external("INPUT_FAILED", "cannot read standard input: " + IoReasons.of(e), "", e);
-        }
-    }
-
-    private int execute(Object command, ShellSession session) throws InterruptedException {
-        if (command instanceof ShellCommand shellCommand) {
-            return BundleCall.run(shellCommand, running -> renderer.render(running.run(session), session));
-        }
-        return ((Builtin) command).run(session, this);
     }
 
     private PreparedStage prepare(List<String> typed, CommandIndex index, ShellSession session) {
@@ -281,7 +231,7 @@ public final class Shell implements Interpreter {
             CommandLine.ParseResult parsed = ArgumentParser.parse(model, arguments);
             Object command =
                     parsed.isUsageHelpRequested() ? new HelpText(model.usage(session.width())) : lease.command();
-            return new PreparedStage(entry.name(), command, lease::close);
+            return new PreparedStage(entry.name(), command, new NameSuggestions(parsed.matchedArgs()), lease::close);
         } catch (RuntimeException | Error e) {
             lease.close();
             throw e;
@@ -301,14 +251,14 @@ public final class Shell implements Interpreter {
                 .filter(word -> !word.equals("--help") && !word.equals("-h"))
                 .toList();
         if (names.isEmpty()) {
-            return new PreparedStage("help", new HelpText(overview(index, session)), () -> {});
+            return PreparedStage.help(CommandListing.overview(index, false, session));
         }
         List<CommandEntry> group = index.group(names, session.role());
         boolean helpFlagAbsentOrTrailing = names.size() == words.size() || words.indexOf("--help") == names.size();
         if (group.isEmpty() || !helpFlagAbsentOrTrailing) {
             throw UsageException.of(index.unknownCommandError(words, session.role()));
         }
-        return new PreparedStage(names.get(0), new HelpText(CommandListing.of(group, session.width())), () -> {});
+        return PreparedStage.help(CommandListing.of(group, session.width()));
     }
 
     /** Reads the scope first, because a removed user has no limit, but fails the check of the role. */
@@ -321,11 +271,11 @@ public final class Shell implements Interpreter {
     }
 
     @Override
-    public String help(List<String> typed, ShellSession session) {
+    public String help(List<String> typed, boolean all, ShellSession session) {
         List<String> words = typed.subList(CommandIndex.countIgnoredWords(typed), typed.size());
         CommandIndex index = commandIndex(session);
         if (words.isEmpty()) {
-            return overview(index, session);
+            return CommandListing.overview(index, all, session);
         }
         Optional<CommandIndex.Match> match = matcher(commandIndex()).apply(words);
         if (match.isPresent() && match.get().wordCount() == words.size()) {
@@ -337,12 +287,6 @@ public final class Shell implements Interpreter {
             throw UsageException.of(index.unknownCommandError(words, session.role()));
         }
         return CommandListing.of(group, session.width());
-    }
-
-    private static String overview(CommandIndex index, ShellSession session) {
-        return "Commands:\n\n" + CommandListing.of(index.visibleTo(session.role()), session.width())
-                + "\nRun 'help COMMAND' or 'COMMAND --help' for details. Join commands with ; && ||\n"
-                + "and pipe them into grep, head, sort, tail, wc.\n";
     }
 
     @Override
@@ -360,6 +304,14 @@ public final class Shell implements Interpreter {
             cachedIndex = cached;
         }
         return cached.index();
+    }
+
+    /** Returns the providers of the banner and the status line. */
+    public List<StatusSource> statusSources(ShellSession session) {
+        boolean limited = scopes.scopeOf(session.user()).isLimited();
+        return commands.statusSources().stream()
+                .filter(source -> !limited || source.stackScoped())
+                .toList();
     }
 
     /** Masks the secrets in a command line, for the history and the audit log. */
@@ -388,34 +340,4 @@ public final class Shell implements Interpreter {
     private record CachedIndex(List<CommandEntry> entries, CommandIndex index) {}
 
     private record Result(int status, String auditResult) {}
-
-    /** A stage that is ready to run. */
-    private record PreparedStage(String name, Object command, Release release) {}
-
-    /** Runs instead of a command that was called with {@code --help}. */
-    private record HelpText(String text) implements Builtin {
-        @Override
-        public int run(ShellSession session, Interpreter shell) throws InterruptedException {
-            Pager.show(text, session);
-            return 0;
-        }
-    }
-
-    private interface Release {
-        void close();
-    }
-
-    private static final class OpenStages implements AutoCloseable {
-
-        private final List<PreparedStage> stages = new ArrayList<>();
-
-        void add(PreparedStage stage) {
-            stages.add(stage);
-        }
-
-        @Override
-        public void close() {
-            stages.forEach(stage -> stage.release().close());
-        }
-    }
 }

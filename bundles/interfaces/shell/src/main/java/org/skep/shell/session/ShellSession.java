@@ -1,14 +1,14 @@
 package org.skep.shell.session;
 
+import java.io.ByteArrayInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -16,10 +16,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
-import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
-import org.skep.api.file.NamedFile;
-import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
 import org.skep.shell.audit.Audit;
 import org.skep.shell.audit.AuditEvent;
@@ -38,13 +35,19 @@ public final class ShellSession implements Session {
     private final Audit audit;
     private final Map<String, String> environment;
     private final SharedState state;
-    private final InputStream in;
+    private final Input input;
     private final PrintStream out;
     private final PrintStream err;
     private final Optional<Screen> screen;
 
     /** False in copies with redirected streams, which must not start a pager. */
     private final boolean interactive;
+
+    /**
+     * @param redirected whether the stream replaces the client's input
+     * @param inline whether the command line contains the input, which then also answers prompts
+     */
+    private record Input(InputStream stream, boolean redirected, boolean inline) {}
 
     public ShellSession(
             SessionIdentity identity,
@@ -54,63 +57,54 @@ public final class ShellSession implements Session {
             PrintStream out,
             PrintStream err,
             Optional<Screen> screen) {
-        this(
-                identity,
-                audit,
-                Map.copyOf(environment),
-                new SharedState(),
-                in,
-                out,
-                err,
-                screen,
-                /* interactive= */ true);
-    }
-
-    private ShellSession(
-            SessionIdentity identity,
-            Audit audit,
-            Map<String, String> environment,
-            SharedState state,
-            InputStream in,
-            PrintStream out,
-            PrintStream err,
-            Optional<Screen> screen,
-            boolean interactive) {
         this.identity = identity;
         this.audit = audit;
-        this.environment = environment;
-        this.state = state;
-        this.in = in;
+        this.environment = Map.copyOf(environment);
         this.out = out;
         this.err = err;
         this.screen = screen;
-        this.interactive = interactive;
+        state = new SharedState();
+        input = new Input(in, false, false);
+        interactive = true;
+    }
+
+    private ShellSession(
+            ShellSession original, Input input, PrintStream out, PrintStream err, Optional<Screen> screen) {
+        this.input = input;
+        this.out = out;
+        this.err = err;
+        this.screen = screen;
+        identity = original.identity;
+        audit = original.audit;
+        environment = original.environment;
+        state = original.state;
+        interactive = false;
     }
 
     /** Returns a copy that prints to another stream and has no terminal. */
     public ShellSession withOutput(PrintStream other) {
-        return new ShellSession(
-                identity, audit, environment, state, in, other, err, Optional.empty(), /* interactive= */ false);
+        return new ShellSession(this, input, other, err, Optional.empty());
     }
 
     /** Returns a copy that prints output and errors to another stream, but keeps the terminal's size and colours. */
     public ShellSession withScreenBuffer(PrintStream other) {
-        return new ShellSession(
-                identity, audit, environment, state, in, other, other, screen, /* interactive= */ false);
+        return new ShellSession(this, input, other, other, screen);
     }
 
     /** Returns a copy with empty standard input. */
     public ShellSession withoutInput() {
-        return new ShellSession(
-                identity,
-                audit,
-                environment,
-                state,
-                InputStream.nullInputStream(),
-                out,
-                err,
-                screen,
-                /* interactive= */ false);
+        return new ShellSession(this, new Input(InputStream.nullInputStream(), true, false), out, err, screen);
+    }
+
+    /** Returns a copy whose standard input is a here-document or the output of {@code echo}. */
+    public ShellSession withInput(String text) {
+        InputStream stream = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
+        return new ShellSession(this, new Input(stream, true, true), out, err, screen);
+    }
+
+    /** Returns the user's name and role. */
+    public String describeUser() {
+        return user() + " (" + roleName(role()) + ")";
     }
 
     @Override
@@ -139,7 +133,7 @@ public final class ShellSession implements Session {
 
     @Override
     public InputStream in() {
-        return in;
+        return input.stream();
     }
 
     @Override
@@ -224,7 +218,7 @@ public final class ShellSession implements Session {
     /** Whether a user types the answers to prompts at a terminal. */
     @Override
     public boolean typed() {
-        return state.promptReader.isPresent();
+        return state.promptReader.isPresent() && !input.inline();
     }
 
     @Override
@@ -265,7 +259,7 @@ public final class ShellSession implements Session {
 
     private String nextLine() throws InterruptedException {
         try {
-            return new LineInput(in).next();
+            return new LineInput(in()).next();
         } catch (InterruptedIOException e) {
             throw new InterruptedException();
         } catch (IOException e) {
@@ -275,98 +269,74 @@ public final class ShellSession implements Session {
 
     @Override
     public byte[] read(String file, int limit) {
-        try (InputStream stream = open(file)) {
+        return read(file, limit, /* hidden= */ false);
+    }
+
+    @Override
+    public byte[] readHidden(String file, int limit) {
+        return read(file, limit, /* hidden= */ true);
+    }
+
+    private byte[] read(String file, int limit, boolean hidden) {
+        String name = file.equals("-") ? "standard input" : file;
+        try (InputStream stream = open(file, hidden)) {
             byte[] content = stream.readNBytes(limit + 1);
             if (content.length > limit) {
                 throw SkepException.user(
-                        "FILE_TOO_LARGE", describe(file) + " is too large", "at most " + limit + " bytes are accepted");
+                        "FILE_TOO_LARGE", name + " is too large", "at most " + limit + " bytes are accepted");
             }
             return content;
         } catch (IOException e) {
-            throw SkepException.user(
-                    ErrorCodes.FILE_UNREADABLE, "cannot read " + describe(file) + ": " + IoReasons.of(e), "");
+            throw SkepException.user(ErrorCodes.FILE_UNREADABLE, "cannot read " + name + ": " + IoReasons.of(e), "");
         }
     }
 
     @Override
     public InputStream open(String file) {
-        if (file.equals("-")) {
-            // Do not close standard input: the channel would treat that as a broken client and end the session.
-            return new FilterInputStream(in) {
-                @Override
-                public void close() {}
-            };
-        }
-        requireHostFileAccess("reading", "send the content on standard input and use '-' as the file name");
-        Path path = resolve(file);
-        try {
-            return NamedFile.open(path);
-        } catch (IOException e) {
-            throw SkepException.user(ErrorCodes.FILE_UNREADABLE, "cannot read " + path + ": " + IoReasons.of(e), "");
-        }
+        return open(file, /* hidden= */ false);
     }
 
-    private void requireHostFileAccess(String operation, String hint) {
-        if (!principal().has(Permission.HOST_FILES)) {
-            throw SkepException.user(
-                    "FILE_FORBIDDEN",
-                    operation + " files of this host needs the role admin; you are " + roleName(role()),
-                    hint);
+    private InputStream open(String file, boolean hidden) {
+        if (!file.equals("-")) {
+            return files().open(file);
         }
+        if (typed() && !input.redirected()) {
+            try {
+                return state.promptReader.get().readInput(hidden);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw SkepException.user(ErrorCodes.INTERRUPTED, "Interrupted", "");
+            }
+        }
+        // Do not close standard input: the channel would treat that as a broken client and end the session.
+        return new FilterInputStream(in()) {
+            @Override
+            public void close() {}
+        };
     }
 
     @Override
     public void write(String file, byte[] content) {
-        if (file.equals("-")) {
-            if (screen.isPresent()) {
-                throw SkepException.user(
-                        "NOT_FOR_TERMINALS",
-                        "refusing to write binary data to a terminal",
-                        "specify a file, or pipe the output");
-            }
-            out.writeBytes(content);
-            out.flush();
+        if (!file.equals("-")) {
+            files().write(file, content);
             return;
         }
-        requireHostFileAccess("writing", "use '-' as the file name to write to standard output");
-        Path path = resolve(file);
-        try {
-            if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-                throw SkepException.user("FILE_EXISTS", path + " already exists", "choose another name, or remove it");
-            }
-            DurableFile.write(path, content);
-        } catch (IOException e) {
-            throw SkepException.user("FILE_UNWRITABLE", "cannot write " + path + ": " + IoReasons.of(e), "");
+        if (screen.isPresent()) {
+            throw SkepException.user(
+                    "NOT_FOR_TERMINALS",
+                    "refusing to write binary data to a terminal",
+                    "specify a file, or pipe the output");
         }
+        out.writeBytes(content);
+        out.flush();
     }
 
-    private Path resolve(String file) {
-        try {
-            Path path = Path.of(file);
-            if (path.isAbsolute()) {
-                return path;
-            }
-            return environment("SKEP_PWD")
-                    .map(Path::of)
-                    .filter(Path::isAbsolute)
-                    .map(directory -> directory.resolve(path).normalize())
-                    .orElseThrow(
-                            () -> SkepException.user(
-                                    "FILE_RELATIVE",
-                                    "the file name '" + file
-                                            + "' is relative, and this session has no working directory",
-                                    "use an absolute path, or send the content on standard input and use '-' as the file name"));
-        } catch (java.nio.file.InvalidPathException e) {
-            throw SkepException.user("FILE_INVALID", "'" + file + "' is not a valid file name", "");
-        }
+    public HostFiles files() {
+        return new HostFiles(role(), environment("SKEP_PWD"));
     }
 
     public static String roleName(Role role) {
-        return role.name().toLowerCase(java.util.Locale.ROOT);
-    }
-
-    private static String describe(String file) {
-        return file.equals("-") ? "standard input" : file;
+        return role.name().toLowerCase(Locale.ROOT);
     }
 
     /** The state that all copies of a session share. */

@@ -56,6 +56,7 @@ final class SshChannelCommand implements Command {
     private volatile Thread thread;
     private volatile ShellSession session;
     private volatile boolean destroyed;
+    private volatile boolean serverStopping;
 
     /**
      * @param line the command to run; empty for the interactive shell
@@ -116,6 +117,21 @@ final class SshChannelCommand implements Command {
         worker.setContextClassLoader(SshChannelCommand.class.getClassLoader());
         thread = worker;
         worker.start();
+    }
+
+    /**
+     * Ends an interactive shell while its connection can still carry a message.
+     *
+     * @return whether this channel has an interactive shell
+     */
+    boolean endPrompt() {
+        ShellSession current = session;
+        if (line.isPresent() || current == null || current.screen().isEmpty()) {
+            return false;
+        }
+        serverStopping = true;
+        destroy(null);
+        return true;
     }
 
     /** Waits for the interrupted command to end. */
@@ -229,6 +245,9 @@ final class SshChannelCommand implements Command {
         }
         Path history = historyDirectory.resolve(users.historyName(identity.user(), identity.key()));
         new Repl(shell, text -> runWithoutIdleTimeout(text, connection), terminal, session, history).run();
+        if (serverStopping) {
+            output.print("\nskepd or its shell is stopping. Tasks keep running.\n");
+        }
         return 0;
     }
 

@@ -143,13 +143,20 @@ public final class SshServerComponent {
         // Copy the set first, because a command removes itself shortly before its thread ends.
         List<SshChannelCommand> commands = List.copyOf(runningCommands);
         try {
+            awaitEnd(commands.stream().filter(SshChannelCommand::endPrompt).toList());
             server.stop(true);
-            long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+            awaitEnd(commands);
+        } catch (IOException e) {
+            LOG.warn("the SSH server did not stop cleanly: {}", e.toString());
+        }
+    }
+
+    private static void awaitEnd(List<SshChannelCommand> commands) {
+        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        try {
             for (SshChannelCommand command : commands) {
                 command.awaitEnd(Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime())));
             }
-        } catch (IOException e) {
-            LOG.warn("the SSH server did not stop cleanly: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -2,6 +2,7 @@ package org.skep.shell.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.Role;
@@ -11,10 +12,11 @@ import org.skep.shell.line.ShellLine;
 class CommandCompleterTest {
 
     private final TestSession session = new TestSession();
-    private final CommandCompleter completions = new CommandCompleter(session.shell::commandIndex);
+    private final CommandCompleter completions =
+            new CommandCompleter(session.shell::commandIndex, prefix -> List.of(prefix + "x.skep"));
 
     private Set<String> next(String typed, Role role) {
-        return completions.candidates(ShellLine.parsePartial(typed), role);
+        return completions.candidates(ShellLine.parsePartial(typed), role).keySet();
     }
 
     private Set<String> next(String typed) {
@@ -32,6 +34,20 @@ class CommandCompleterTest {
         assertThat(next("service ", Role.VIEWER)).containsExactly("logs");
         assertThat(next("echo a; node ")).contains("ls");
         assertThat(next("node promote ", Role.VIEWER)).isEmpty();
+    }
+
+    @Test
+    void describesCommandsGroupsAndFlags() {
+        assertThat(completions.candidates(ShellLine.parsePartial(""), Role.VIEWER))
+                .containsEntry("node", "inspect, ls")
+                .containsEntry("exit", "Exit the shell");
+        assertThat(completions.candidates(ShellLine.parsePartial("node ls --"), Role.VIEWER))
+                .containsEntry("--quiet", "Only display IDs");
+    }
+
+    @Test
+    void completesFileNames() {
+        assertThat(next("source /etc/")).containsExactly("/etc/x.skep");
     }
 
     @Test

@@ -55,7 +55,7 @@ class ShellTest {
                 "service create --name => the flag --name needs a value (see 'service create --help')",
                 "node ls '\u2013quiet' => unexpected argument: \u2013quiet (see 'node ls --help') (it starts with a typographic dash: type --quiet)",
                 "node ls extra => unexpected argument: extra (see 'node ls --help')",
-                "node ls | node ls => 'node ls' does not read from a pipe (grep, head, sort, tail and wc do)",
+                "node ls | node ls => 'node ls' reads a pipe only from echo (grep, head, sort, tail and wc read any pipe)",
                 "node ls | grep -E ( => '(' is not a regular expression: Unclosed group",
                 "node ls 'x => a closing ' is missing",
                 "node ls --format {{.Name => invalid template: '{{' without '}}'",
@@ -349,6 +349,17 @@ class ShellTest {
         assertThat(wide.lines()).allMatch(text -> text.length() <= 100);
         assertThat(narrow.lines().filter(text -> !text.contains("for details"))).allMatch(text -> text.length() <= 60);
         assertThat(narrow.split("\\s+")).as("no word is broken").isEqualTo(wide.split("\\s+"));
+    }
+
+    @Test
+    void helpOnATerminalIsGroupedByTask() throws InterruptedException {
+        session.on(new SmallScreen(80, 1000));
+
+        assertThat(session.run("?").out())
+                .containsPattern("Manage hosts +swarm, node\n")
+                .containsPattern("Other +boom, ")
+                .doesNotContain("node ls");
+        assertThat(session.run("help --all").out()).contains("node ls");
     }
 
     @Test

@@ -4,18 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Eventually.eventually;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.apache.sshd.client.channel.ChannelExec;
 import org.apache.sshd.client.channel.ChannelShell;
 import org.apache.sshd.client.channel.ClientChannelEvent;
 import org.apache.sshd.client.session.ClientSession;
 import org.junit.jupiter.api.Test;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Role;
+import org.skep.api.command.Session;
+import org.skep.api.command.ShellCommand;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Tests SSH sessions that have a terminal. */
 class SshPromptTest extends SshServerSetup {
@@ -152,6 +160,61 @@ class SshPromptTest extends SshServerSetup {
         assertThat(Files.readString(state.resolve("history/local")))
                 .contains("unlock")
                 .doesNotContain("SWMKEY", "hunter2");
+    }
+
+    @Test
+    void readsStandardInputFromTheTerminal() throws Exception {
+        commands.add(Role.ADMIN, PrintInput::new, "print");
+        try (ClientSession session = login("local", localKey());
+                ChannelShell channel = session.createShellChannel()) {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            channel.setPtyType("xterm");
+            channel.setOut(out);
+            channel.open().verify(60, TimeUnit.SECONDS);
+
+            answer(channel, out, "print --hidden", "press Enter: ", "hunter2 'a\\b!\r", "HUNTER2 'A\\B!");
+            answer(
+                    channel,
+                    out,
+                    "print --hidden",
+                    "press Enter: ",
+                    "\u001b[200~hunter2\r\r\tb\r\u001b[201~\r",
+                    "HUNTER2//\tB/");
+            answer(channel, out, "print --hidden", "press Enter: ", "hunter2\r\r\tc\r", "HUNTER2//\tC/");
+            assertThat(text(out)).doesNotContain("hunter2");
+            answer(channel, out, "print", "Ctrl-D", "a:\r  'b\\\r\u0004", "A:/  'B\\/");
+            answer(channel, out, "print", "Ctrl-D", "last\u0004", "LAST/");
+
+            type(channel, "echo hunter2 | print --hidden\r\u0004");
+            channel.waitFor(EnumSet.of(ClientChannelEvent.CLOSED), Duration.ofMinutes(1));
+            assertThat(text(out)).contains("[HUNTER2/]");
+        }
+        assertThat(Files.readString(state.resolve("history/local")) + Files.readString(state.resolve("log/audit.log")))
+                .contains("print --hidden")
+                .doesNotContain("hunter2");
+    }
+
+    private static void answer(
+            ChannelShell channel, ByteArrayOutputStream out, String command, String prompt, String keys, String result)
+            throws IOException {
+        int start = text(out).length();
+        type(channel, command + "\r");
+        eventually("the command prompts", () -> text(out).indexOf(prompt, start) >= 0);
+        type(channel, keys);
+        eventually("the command prints " + result, () -> text(out).indexOf("[" + result + "]", start) >= 0);
+    }
+
+    @Command(name = "print", description = "Print the input in upper case")
+    static final class PrintInput implements ShellCommand {
+        @Option(names = "--hidden")
+        private boolean hidden;
+
+        @Override
+        public Outcome run(Session session) {
+            byte[] input = hidden ? session.readHidden("-", 100) : session.read("-", 100);
+            String text = new String(input, StandardCharsets.UTF_8);
+            return Outcome.text("[" + text.toUpperCase(Locale.ROOT).replace('\n', '/') + "]");
+        }
     }
 
     @Test

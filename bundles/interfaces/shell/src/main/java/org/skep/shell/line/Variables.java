@@ -1,0 +1,94 @@
+package org.skep.shell.line;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The values of {@code --var}. Without any values, nothing is replaced. */
+public record Variables(Map<String, String> values) {
+
+    public static final Variables NONE = new Variables(Map.of());
+
+    private static final String NAME = "[A-Za-z_][A-Za-z0-9_]*";
+    private static final Pattern REFERENCE = Pattern.compile("\\$(?:\\{(" + NAME + ")}|(" + NAME + ")|\\{)");
+    private static final String LITERAL_HINT = "to keep the text, write \\$, or use single quotes or <<'EOF'";
+
+    public Variables {
+        values = Map.copyOf(values);
+    }
+
+    /** Parses {@code NAME=VALUE} arguments. The last value of a name applies. */
+    public static Variables parse(List<String> assignments) {
+        Map<String, String> values = new HashMap<>();
+        for (String assignment : assignments) {
+            String[] parts = assignment.split("=", 2);
+            if (parts.length < 2 || !parts[0].matches(NAME)) {
+                // The argument may be a secret.
+                throw ShellLine.syntaxError(
+                        "--var requires NAME=VALUE", "a name has letters, digits and '_', and starts with no digit");
+            }
+            values.put(parts[0], parts[1]);
+        }
+        return new Variables(values);
+    }
+
+    /** Rejects a variable in the quoted command line of {@code watch}, where the value would be parsed again. */
+    public void requireNoCommandLine(ShellLine line) {
+        for (Pipeline pipeline : line.pipelines()) {
+            List<ShellWord> words = pipeline.stages().get(0);
+            ShellWord last = words.get(words.size() - 1);
+            if (!values.isEmpty()
+                    && words.stream().limit(2).anyMatch(word -> word.text().equals("watch"))
+                    && line.raw(last).contains("${")
+                    && !ShellLine.quote(last.text()).equals(last.text())) {
+                throw ShellLine.syntaxError(
+                        "a quoted command line of watch cannot contain variables",
+                        "pass the command as separate words");
+            }
+        }
+    }
+
+    /** Replaces the references in a text that has no quotes. */
+    String replace(String text) {
+        StringBuilder result = new StringBuilder();
+        int position = 0;
+        while (position < text.length()) {
+            position = append(text, position, result);
+        }
+        return result.toString();
+    }
+
+    /** Appends the character or the variable at the position, and returns the position that follows. */
+    int append(String text, int position, StringBuilder result) {
+        if (!values.isEmpty() && text.startsWith("\\$", position)) {
+            result.append('$');
+            return position + 2;
+        }
+        if (!values.isEmpty() && text.charAt(position) == '$') {
+            Matcher reference = REFERENCE.matcher(text).region(position, text.length());
+            if (reference.lookingAt() && (reference.group(2) == null || values.containsKey(reference.group(2)))) {
+                result.append(value(reference));
+                return reference.end();
+            }
+        }
+        result.append(text.charAt(position));
+        return position + 1;
+    }
+
+    private String value(Matcher reference) {
+        String name = reference.group(1);
+        if (name == null) {
+            throw ShellLine.syntaxError(
+                    reference.group(2) == null
+                            ? "only the form ${NAME} is supported"
+                            : "write " + reference.group() + " as ${" + reference.group(2) + "}",
+                    LITERAL_HINT);
+        }
+        if (!values.containsKey(name)) {
+            throw ShellLine.syntaxError("unknown variable: " + name, "add --var " + name + "=VALUE; " + LITERAL_HINT);
+        }
+        return values.get(name);
+    }
+}

@@ -1,0 +1,162 @@
+package org.skep.shell.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.shell.TestSession;
+import org.skep.shell.TestSession.Result;
+import org.skep.shell.line.ShellLine;
+
+/** Tests the variables, the here-documents and the check of batch files. */
+class BatchTest {
+
+    private final TestSession session = new TestSession();
+
+    private Result batch(String flags, String script) throws InterruptedException {
+        return session.run("source " + flags + " -", script.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a b", "; echo x", "' \" \\", "${V}", "| grep x", "a\nexit", "# c", "<<EOF", ""})
+    void valueIsTextWithinOneArgument(String value) throws InterruptedException {
+        String flags = "--var " + ShellLine.quote("V=" + value);
+
+        assertThat(batch(flags, "echo [${V}] \"[${V}]\" '${V}' \\${V}\necho end"))
+                .isEqualTo(new Result(0, "[" + value + "] [" + value + "] ${V} ${V}\nend\n", ""));
+    }
+
+    @Test
+    void replacesNothingWithoutVariables() throws InterruptedException {
+        assertThat(batch("", "echo ${V} \"\\${V}\" $V ${A:-b}").out()).isEqualTo("${V} \\${V} $V ${A:-b}\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '`',
+            delimiterString = " => ",
+            value = {
+                "echo a; echo ${W} => unknown variable: W",
+                "echo a; echo $V => write $V as ${V}",
+                "echo a; echo ${V:-x} => only the form ${NAME} is supported",
+                "echo a; watch -c 1 \"echo ${V}\" => a quoted command line of watch cannot contain variables",
+                "echo a || { echo b; echo c; } => '{' is not supported",
+                "echo a; (echo b) => '(' is not supported",
+                "for n in a b; do echo a; done => 'for' is not supported",
+                "echo a; ! echo b => '!' is not supported",
+                "A=1; echo a => assignments are not supported",
+                "echo a 2>/dev/null => '2>' is not supported",
+                "echo a; size - <<< x => '<<' requires a word",
+                "echo a; size - <<EOF => the here-document has no end",
+            })
+    void invalidLineRunsNoPart(String line, String message) throws InterruptedException {
+        Result result = batch("--var V=1", line);
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).startsWith("Error: " + message);
+    }
+
+    @Test
+    void hereDocumentsAreTheInputOfTheirCommands() throws InterruptedException {
+        Result result = batch("--var V=1", """
+                grep . <<EOF && grep . <<'RAW' | tail -1
+                a: '${V}' # \\${V} \\
+                EOF
+                first
+                ${V}
+                RAW
+                grep . \\
+                  <<-EOF\r
+                \t\tindented\r
+                \tEOF\r
+                size -<<EOF
+                EOF
+                nope
+                """);
+
+        assertThat(result.out()).isEqualTo("a: '1' # ${V} \\\n${V}\nindented\n0\n");
+        assertThat(result.err()).contains("line 13 failed");
+    }
+
+    @Test
+    void hereDocumentMayBeLongerThanALineButHasALimit() throws InterruptedException {
+        String line = "x".repeat(99) + "\n";
+
+        assertThat(batch("", "wc -l <<EOF\n" + line.repeat(5_000) + "EOF").out())
+                .isEqualTo("5000\n");
+        assertThat(batch("", "wc -l <<EOF\n" + line.repeat(50_000) + "EOF").err())
+                .contains("the here-document of line 1 is too long");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo hunter2 | size -",
+                "echo -n hunter2 | secrt create pw -",
+                "printf hunter2 | secret create pw -",
+                "echo 'hunter2 | secret create pw -",
+                "echo hunter2&x | docker secret create pw -",
+                "echo ${V} | size -",
+                "size - <<EOF\nhunter2\nEOF",
+                "size - & <<EOF\nhunter2\nEOF",
+                "nope <<EOF\nhunter2",
+            })
+    void inputReachesNoLog(String script) throws InterruptedException {
+        Result result = batch("-e --keep-going --var V=hunter2", script);
+
+        assertThat(session.auditEvents).hasSizeGreaterThan(1).noneMatch(event -> event.toString()
+                .contains("hunter2"));
+        assertThat(result.out() + result.err()).doesNotContain("hunter2");
+    }
+
+    @Test
+    void auditLogHasTheValuesThatWereUsed() throws InterruptedException {
+        batch("--var NODE=alpha", "node inspect ${NODE}");
+
+        assertThat(session.auditEvents.get(0).toString()).contains("node inspect alpha");
+    }
+
+    @Test
+    void echoIsTheInputOfACommand() throws InterruptedException {
+        assertThat(session.run("echo abc | size -; echo -n abc | size - | grep 3; echo abc | unlock")
+                        .out())
+                .isEqualTo("4\n3\na key of 3\n");
+    }
+
+    @Test
+    void checkReportsAllErrorsAndRunsNothing(@TempDir Path directory) throws Exception {
+        Path included = Files.writeString(directory.resolve("included"), "echo a\nnode lss\n");
+
+        Result result = batch("--check", """
+                node promote alpha
+                nod ls; node ls --frob
+                size - <<EOF
+                not a command
+                EOF
+                echo 'a
+                watch -c 1 service create
+                node ls | node ls
+                source %s
+                """.formatted(included));
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.out()).isEmpty();
+        assertThat(session.commands.calls).isEmpty();
+        assertThat(result.err().lines().map(line -> line.replaceFirst(" \\(.*", "")))
+                .containsExactly(
+                        "Error: line 2: unknown command: nod",
+                        "Error: line 2: unknown flag: --frob",
+                        "Error: line 6: a closing ' is missing",
+                        "Error: line 7: missing: IMAGE",
+                        "Error: line 8: 'node ls' reads a pipe only from echo",
+                        "Error: line 9: " + included + ", line 2: unknown command: node lss");
+        assertThat(batch("--check", "node promote alpha\n")).isEqualTo(new Result(0, "", ""));
+    }
+}
