@@ -18,7 +18,6 @@ class CommandConventionsTest {
             "bundle diag",
             "bundle install",
             "bundle uninstall",
-            "node reboot",
             "plugin install",
             "plugin purge",
             "plugin rm",

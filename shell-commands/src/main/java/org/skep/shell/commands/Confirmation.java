@@ -1,5 +1,6 @@
 package org.skep.shell.commands;
 
+import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 
 /** Asks the user to confirm a destructive operation. */
@@ -15,5 +16,12 @@ public record Confirmation(Session session) {
         session.err().flush();
         String answer = session.ask("Are you sure you want to continue? [y/N] ");
         return answer.strip().equalsIgnoreCase("y");
+    }
+
+    /** Asks a user at a terminal. A script continues without a question. */
+    public void requireAtPrompt(String warning) throws InterruptedException {
+        if (session.typed() && !confirm(warning)) {
+            throw SkepException.user("NOT_CONFIRMED", "the command was not confirmed, and changed nothing", "");
+        }
     }
 }

@@ -71,7 +71,20 @@ class DoctorTest {
         Hosts hosts = new Hosts(
                 state,
                 new FakeNodeQueries(id -> silent.contains(id) ? Optional.empty() : Optional.of(checks)),
-                () -> new Status(State.ACTIVE, self, "c", manager, manager, "", "", "", Optional.empty(), List.of(), "manager1", "", ""));
+                () -> new Status(
+                        State.ACTIVE,
+                        self,
+                        "c",
+                        manager,
+                        manager,
+                        "",
+                        "",
+                        "",
+                        Optional.empty(),
+                        List.of(),
+                        "manager1",
+                        "",
+                        ""));
         doctor = new Doctor(
                 hosts, new Examination(hosts, checks), new BugReport(hosts, checks, new DaemonLog(directory)));
     }

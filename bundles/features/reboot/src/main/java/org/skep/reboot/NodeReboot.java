@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -28,6 +29,7 @@ import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.node.NodeDrain;
 import org.skep.shell.commands.progress.WaitLoop;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -76,10 +78,8 @@ public final class NodeReboot implements ShellCommand {
             description = "Do not prompt for confirmation")
     private boolean force;
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the reboots")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
 
     @Option(
             names = "--abort",
@@ -123,7 +123,8 @@ public final class NodeReboot implements ShellCommand {
         }
         // This manager's copy may lag, so only the leader can confirm that a reboot has ended.
         Optional<Reboot> last = Reboot.stored(swarm.localView()).filter(reboot -> !reboot.hasEnded());
-        if (last.isEmpty() || store.consensus().flatMap(raft -> raft.status().leader()).isPresent()) {
+        if (last.isEmpty()
+                || store.consensus().flatMap(raft -> raft.status().leader()).isPresent()) {
             last = Reboot.stored(swarm.view());
         }
         return last.isPresent() ? follow(last.get(), session) : Outcome.text("no reboot has been started");
@@ -180,14 +181,14 @@ public final class NodeReboot implements ShellCommand {
                                 "REBOOT_REPLACED", "another reboot has been started", "run \"node reboot\"")))
                 .progress(reboot -> {
                     String line = reboot.describe();
-                    if (!detach
+                    if (!detach.isSet()
                             && !reboot.hasEnded()
                             && !printed.getAndSet(line).equals(line)) {
                         session.err().println(line);
                     }
                 })
                 .detachedMessage("The reboot continues in the background.\nUse `node reboot` to follow it.")
-                .until(reboot -> detach || reboot.hasEnded());
+                .until(reboot -> detach.isSet() || reboot.hasEnded());
         if (last.phase() == Reboot.Phase.STOPPED && !(abort && last.aborted())) {
             throw SkepException.state(
                     "REBOOT_STOPPED",

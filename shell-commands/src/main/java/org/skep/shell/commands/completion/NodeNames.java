@@ -2,6 +2,7 @@ package org.skep.shell.commands.completion;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -17,18 +18,15 @@ public final class NodeNames extends NameCandidates {
 
     @Activate
     public NodeNames(@Reference Control control) {
-        super(() -> {
-            Map<String, List<Node>> byName = control.nodes().list().stream()
-                    .collect(Collectors.groupingBy(node -> node.getDescription().getHostname()));
-            return Stream.concat(
-                            Stream.of("self"),
-                            byName.entrySet().stream().flatMap(entry -> references(entry.getKey(), entry.getValue())))
-                    .toList();
-        });
+        super(() -> Stream.concat(Stream.of("self"), of(control, node -> true)).toList());
     }
 
-    /** A host name that two nodes share is ambiguous, so their IDs are used. */
-    private static Stream<String> references(String name, List<Node> nodes) {
-        return nodes.size() == 1 ? Stream.of(name) : nodes.stream().map(Node::getId);
+    static Stream<String> of(Control control, Predicate<Node> filter) {
+        Map<String, List<Node>> byName = control.nodes().list().stream()
+                .collect(Collectors.groupingBy(node -> node.getDescription().getHostname()));
+        // A host name that two nodes share is ambiguous, so their IDs are used.
+        return byName.entrySet().stream().flatMap(entry -> entry.getValue().stream()
+                .filter(filter)
+                .map(node -> entry.getValue().size() == 1 ? entry.getKey() : node.getId()));
     }
 }

@@ -30,7 +30,7 @@ public final class ContentListing {
     private ListOptions options = new ListOptions();
 
     @Mixin
-    private FilterOption filter = new FilterOption();
+    private FilterOption filter = new FilterOption(() -> FILTER_KEYS);
 
     /** @param contents called after the filters have been checked */
     public Outcome print(Supplier<Stream<ContentSummary>> contents, boolean showDriver, Instant now) {

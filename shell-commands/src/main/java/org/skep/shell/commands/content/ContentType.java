@@ -55,7 +55,8 @@ public record ContentType<T, S>(
 
     /** Reads the value for {@code create} and {@code update}. */
     ByteString read(Session session, String file) {
-        return ByteString.copyFrom(session.read(file, readLimit));
+        return ByteString.copyFrom(
+                noun.equals("secret") ? session.readHidden(file, readLimit) : session.read(file, readLimit));
     }
 
     ContentSummary get(String reference) {

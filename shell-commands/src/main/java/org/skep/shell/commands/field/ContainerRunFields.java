@@ -27,7 +27,9 @@ final class ContainerRunFields {
             ServiceSetting.of(SpecFields.NAME, FlagType.NAME).flag(ServiceOperation.CREATE, "--name", "Service name"),
             ServiceSetting.of(
                             ContainerFields.IMAGE,
-                            FlagType.of("IMAGE", ImageName::tagged).withChangeFormatter(ChangeFormatter.forImage()))
+                            FlagType.of("IMAGE", ImageName::tagged)
+                                    .withCandidates(FlagCandidates::images)
+                                    .withChangeFormatter(ChangeFormatter.forImage()))
                     .flag(ServiceOperation.UPDATE, "--image", "Image")
                     .flag(ServiceFlag.single(
                             "--no-resolve-image",

@@ -51,7 +51,8 @@ final class PlacementFields {
 
     private static final FlagType<Mode> MODE = FlagType.oneOf("MODE", Mode.class, EnumSet.noneOf(Mode.class));
     private static final FlagType<Long> REPLICAS = FlagType.of("N", NumberParser::replicas);
-    private static final FlagType<String> CONSTRAINT = FlagType.of("CONSTRAINT", ConstraintParser::parse);
+    private static final FlagType<String> CONSTRAINT =
+            FlagType.of("CONSTRAINT", ConstraintParser::parse).withCandidates(FlagCandidates::constraints);
     private static final FlagType<PlacementPreference> PREFERENCE =
             FlagType.of("PREFERENCE", PlacementPreferenceParser::parse).withFormatter(PlacementPreferenceParser::print);
     private static final FlagType<ServiceDependency> DEPENDENCY =

@@ -47,7 +47,7 @@ public final class SwarmEvents implements ShellCommand {
     private static final String SCOPE = "swarm";
 
     @Mixin
-    private FilterOption filter = new FilterOption();
+    private FilterOption filter = new FilterOption(this::keys);
 
     @Option(
             names = "--since",

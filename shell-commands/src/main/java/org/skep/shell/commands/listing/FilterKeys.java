@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.skep.api.text.Search;
 import org.skep.shell.commands.value.ValueErrors;
 
@@ -76,6 +77,15 @@ public final class FilterKeys<T> {
     public FilterKeys<T> noLabel(String name, Function<T, Map<String, String>> labels) {
         keys.put(name, new Key<>(List.of(), true, (item, excluded) -> !hasLabel(labels.apply(item), excluded)));
         return this;
+    }
+
+    /** Returns each key, with each of its values if the key has fixed values. */
+    List<String> candidates() {
+        return keys.entrySet().stream()
+                .flatMap(key -> key.getValue().allowedValues().isEmpty()
+                        ? Stream.of(key.getKey() + "=")
+                        : key.getValue().allowedValues().stream().map(value -> key.getKey() + "=" + value))
+                .toList();
     }
 
     private static String lower(String value) {

@@ -2,7 +2,9 @@ package org.skep.shell.commands.listing;
 
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.skep.api.SkepException;
+import org.skep.shell.model.OptionValues;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -10,7 +12,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Mixin for the {@code --filter KEY=VALUE} flag of list commands. */
-public final class FilterOption {
+public final class FilterOption implements OptionValues {
 
     @Option(
             names = {"-f", "--filter"},
@@ -21,12 +23,22 @@ public final class FilterOption {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
-    public FilterOption() {}
+    private Supplier<FilterKeys<?>> completedKeys = FilterKeys::new;
+
+    /** @param completedKeys the keys for tab completion */
+    public FilterOption(Supplier<FilterKeys<?>> completedKeys) {
+        this.completedKeys = completedKeys;
+    }
 
     /** For a command that declares its own filter flag, because the command uses {@code -f} for something else. */
     public FilterOption(List<String> filters, CommandSpec command) {
         this.filters = filters;
         this.command = command;
+    }
+
+    @Override
+    public List<String> valuesOf(String option) {
+        return option.equals("--filter") ? completedKeys.get().candidates() : List.of();
     }
 
     /** Whether a filter with this key is set. */

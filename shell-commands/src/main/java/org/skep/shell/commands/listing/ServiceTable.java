@@ -13,7 +13,7 @@ import org.skep.protocol.control.TaskCounts;
 /** The table of services that {@code service ls} prints. */
 public final class ServiceTable {
 
-    private static final FilterKeys<Service> KEYS = new FilterKeys<Service>()
+    public static final FilterKeys<Service> KEYS = new FilterKeys<Service>()
             .prefix("id", Service::getId)
             .label("label", service -> service.getSpec().getAnnotations().getLabelsMap())
             .oneOf(

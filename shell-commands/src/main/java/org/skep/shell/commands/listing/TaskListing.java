@@ -23,7 +23,7 @@ public final class TaskListing {
     private ListOptions options = new ListOptions();
 
     @Mixin
-    private FilterOption filter = new FilterOption();
+    private FilterOption filter = new FilterOption(() -> TaskTable.keys(node -> node));
 
     @Option(names = "--no-resolve", description = "Do not map IDs to names")
     private boolean noResolve;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.skep.api.command.Abbreviated;
 import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
@@ -89,7 +90,7 @@ public final class TaskTable {
                         "DesiredState",
                         row -> TableText.capitalize(row.task.getDesiredState().name())),
                 Column.of("CURRENT STATE", "CurrentState", row -> state(row.task)),
-                Column.of("ERROR", "Error", row -> error(row.task, noTrunc)),
+                Column.of("ERROR", "Error", row -> new Abbreviated(error(row.task, noTrunc), error(row.task, true))),
                 Column.of(
                         "PORTS",
                         "Ports",

@@ -47,7 +47,7 @@ public final class NetworkLs implements ShellCommand {
     private ListOptions options = new ListOptions();
 
     @Mixin
-    private FilterOption filter = new FilterOption();
+    private FilterOption filter = new FilterOption(() -> keys());
 
     private final Control control;
 

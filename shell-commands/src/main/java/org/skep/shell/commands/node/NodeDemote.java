@@ -1,6 +1,5 @@
 package org.skep.shell.commands.node;
 
-import java.time.Duration;
 import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -13,8 +12,9 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.shell.commands.completion.NodeNames;
+import org.skep.shell.commands.completion.ManagerNames;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,7 +29,7 @@ public final class NodeDemote implements ShellCommand {
             arity = "1..*",
             paramLabel = "NODE",
             description = "Node host names or IDs",
-            completionCandidates = NodeNames.class)
+            completionCandidates = ManagerNames.class)
     private List<String> nodes;
 
     @Option(
@@ -37,27 +37,18 @@ public final class NodeDemote implements ShellCommand {
             description = "Demote even if the node has the last copy of an image, a plug-in or a release")
     private boolean force;
 
+    @Mixin
+    private RoleChange change = new RoleChange();
+
     private final Control control;
-    private final Duration waitTimeout;
 
     @Activate
     public NodeDemote(@Reference Control control) {
-        this(control, RoleChange.DEFAULT_TIMEOUT);
-    }
-
-    NodeDemote(Control control, Duration waitTimeout) {
         this.control = control;
-        this.waitTimeout = waitTimeout;
     }
 
     @Override
-    public Outcome run(Session session) {
-        return NodeEdits.changeRole(
-                control,
-                nodes,
-                NodeRoleArgument.WORKER,
-                force,
-                waitTimeout,
-                node -> "Manager " + node + " demoted in the swarm.");
+    public Outcome run(Session session) throws InterruptedException {
+        return change.run(control, nodes, NodeRoleArgument.WORKER, force, session);
     }
 }

@@ -58,7 +58,7 @@ public final class NodeLs implements ShellCommand {
     private ListOptions options = new ListOptions();
 
     @Mixin
-    private FilterOption filter = new FilterOption();
+    private FilterOption filter = new FilterOption(() -> FILTER_KEYS);
 
     private final Control control;
     private final Swarm swarm;

@@ -1,6 +1,5 @@
 package org.skep.shell.commands.node;
 
-import java.time.Duration;
 import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -13,8 +12,9 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
-import org.skep.shell.commands.completion.NodeNames;
+import org.skep.shell.commands.completion.WorkerNames;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code node promote}: turns workers into managers. */
@@ -28,30 +28,21 @@ public final class NodePromote implements ShellCommand {
             arity = "1..*",
             paramLabel = "NODE",
             description = "Node host names or IDs",
-            completionCandidates = NodeNames.class)
+            completionCandidates = WorkerNames.class)
     private List<String> nodes;
 
+    @Mixin
+    private RoleChange change = new RoleChange();
+
     private final Control control;
-    private final Duration waitTimeout;
 
     @Activate
     public NodePromote(@Reference Control control) {
-        this(control, RoleChange.DEFAULT_TIMEOUT);
-    }
-
-    NodePromote(Control control, Duration waitTimeout) {
         this.control = control;
-        this.waitTimeout = waitTimeout;
     }
 
     @Override
-    public Outcome run(Session session) {
-        return NodeEdits.changeRole(
-                control,
-                nodes,
-                NodeRoleArgument.MANAGER,
-                false,
-                waitTimeout,
-                node -> "Node " + node + " promoted to a manager in the swarm.");
+    public Outcome run(Session session) throws InterruptedException {
+        return change.run(control, nodes, NodeRoleArgument.MANAGER, false, session);
     }
 }

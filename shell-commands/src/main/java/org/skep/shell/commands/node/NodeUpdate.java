@@ -12,6 +12,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Node;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.value.KeyValue;
 import org.skep.shell.commands.value.LabelConverter;
@@ -56,7 +57,13 @@ public final class NodeUpdate implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) {
+    public Outcome run(Session session) throws InterruptedException {
+        if (role == NodeRoleArgument.WORKER && session.typed()) {
+            Node self = control.nodes().get("self");
+            if (control.nodes().get(node).getId().equals(self.getId())) {
+                RoleChange.confirmOwnDemotion(control, self, session);
+            }
+        }
         NodeEdits.update(control, node, spec -> {
             if (availability != null) {
                 spec.setAvailability(availability.toSpec());

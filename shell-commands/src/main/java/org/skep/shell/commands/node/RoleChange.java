@@ -1,22 +1,45 @@
 package org.skep.shell.commands.node;
 
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.command.DetachOption;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
 import org.skep.control.Control;
+import org.skep.control.ManagerSummary;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.RaftMemberStatus.Reachability;
+import org.skep.protocol.value.GoDuration;
+import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.progress.WaitLoop;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** A promotion or demotion of a node that is in progress. */
-public record RoleChange(Control control, String nodeId, NodeRole role) {
-
-    /** How long a command waits for the role change. A change that is not blocked completes within this time. */
-    static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
+/** Promotes or demotes nodes, and shows the progress. */
+public final class RoleChange {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            description = "Maximum time to wait for each node (default 1m)",
+            converter = NodeDrain.TimeoutConverter.class)
+    private Duration timeout = Duration.ofMinutes(1);
+
+    @Mixin
+    private DetachOption detach = new DetachOption();
+
+    /** @param reason why the change has not finished; may be empty */
+    private record Progress(boolean finished, String reason) {}
 
     /** Whether the node does not have its desired role yet. A promotion also lasts until the node is a Raft voter. */
     public static boolean isInProgress(Node node) {
@@ -25,30 +48,111 @@ public record RoleChange(Control control, String nodeId, NodeRole role) {
         return node.getRole() != desired || desired == NodeRole.NODE_ROLE_MANAGER && !isVoter;
     }
 
-    /**
-     * Waits until the change completes or the timeout expires.
-     *
-     * @return the node's status message, which explains the delay, if the change is still in progress after the
-     *     timeout; otherwise empty
-     */
-    Optional<String> await(Duration timeout) {
-        try {
-            // A node cannot watch its own demotion, because a worker cannot read the cluster state.
-            if (control.nodes().get("self").getId().equals(nodeId)) {
-                return Optional.empty();
+    /** Changes the role of each node, and continues after failures. A node that already has the role is an error. */
+    Outcome run(Control control, List<String> references, NodeRoleArgument role, boolean force, Session session)
+            throws InterruptedException {
+        Node self = control.nodes().get("self");
+        Predicate<String> isSelf = reference -> reference.equals("self")
+                || reference.equals(self.getDescription().getHostname())
+                || !reference.isEmpty() && self.getId().startsWith(reference);
+        if (role == NodeRoleArgument.WORKER && references.stream().anyMatch(isSelf)) {
+            confirmOwnDemotion(control, self, session);
+        }
+        // A worker cannot change other nodes, so this node is last.
+        List<String> ordered =
+                references.stream().sorted(Comparator.comparing(isSelf::test)).toList();
+        return Outcome.each(ordered, reference -> {
+            Node changed = NodeEdits.update(control, reference, force, spec -> {
+                if (spec.getDesiredRole() == role.role()) {
+                    throw SkepException.state("ROLE_UNCHANGED", "node " + reference + " is already a " + role, "");
+                }
+                spec.setDesiredRole(role.role());
+            });
+            if (detach.isSet()) {
+                return Outcome.text("Node " + reference + " is becoming a " + role + ".");
             }
-            Predicate<Node> ended = node -> node.getSpec().getDesiredRole() != role || !isInProgress(node);
-            Node last = WaitLoop.every(POLL_INTERVAL, () -> control.nodes().get(nodeId))
+            await(control, changed, role, changed.getId().equals(self.getId()), session);
+            return Outcome.text(
+                    role == NodeRoleArgument.MANAGER
+                            ? "Node " + reference + " promoted to a manager in the swarm."
+                            : "Manager " + reference + " demoted in the swarm.");
+        });
+    }
+
+    /** Does not ask on the last manager, whose demotion fails. */
+    static void confirmOwnDemotion(Control control, Node self, Session session) throws InterruptedException {
+        String others = control.nodes().list().stream()
+                .filter(node -> !node.getId().equals(self.getId())
+                        && node.getSpec().getDesiredRole() == NodeRole.NODE_ROLE_MANAGER)
+                .map(Names::of)
+                .sorted()
+                .collect(Collectors.joining(", "));
+        if (!others.isEmpty()) {
+            new Confirmation(session)
+                    .requireAtPrompt("This session cannot manage the swarm after the demotion. First make sure that"
+                            + " you can log in to another manager (" + others + "); see the setting ssh-addr.");
+        }
+    }
+
+    private void await(Control control, Node node, NodeRoleArgument role, boolean isSelf, Session session) {
+        String name = Names.of(node);
+        String continues = "the change continues in the background; see \"node ls\"";
+        AtomicReference<String> printed = new AtomicReference<>();
+        Progress last;
+        try {
+            last = WaitLoop.every(POLL_INTERVAL, () -> progress(control, node.getId(), role, isSelf))
                     .timeout(timeout)
-                    .until(ended);
-            return Optional.of(last.getStatus().getMessage()).filter(reason -> !ended.test(last) && !reason.isEmpty());
-        } catch (SkepException e) {
-            // The lookup can fail if the demoted node was the leader. Stop waiting, because the role change completes
-            // without this command.
-            return Optional.empty();
+                    .progress(progress -> {
+                        if (!progress.finished() && !progress.reason().equals(printed.getAndSet(progress.reason()))) {
+                            session.err().println(name + ": becoming a " + role + explain(progress));
+                        }
+                    })
+                    .until(Progress::finished);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.empty();
+            throw SkepException.state(ErrorCodes.INTERRUPTED, "node " + name + " is not a " + role + " yet", continues);
+        }
+        if (!last.finished()) {
+            throw SkepException.state(
+                    "TIMEOUT",
+                    "node " + name + " is not a " + role + " after " + GoDuration.print(timeout) + explain(last),
+                    continues);
+        }
+        if (!isSelf) {
+            printFaultTolerance(control, name + ": is a " + role + ". ", session);
+        }
+    }
+
+    private static String explain(Progress progress) {
+        return progress.reason().isEmpty() ? "" : "; " + progress.reason();
+    }
+
+    private static Progress progress(Control control, String nodeId, NodeRoleArgument role, boolean isSelf) {
+        Node node;
+        try {
+            node = control.nodes().get(nodeId);
+        } catch (SkepException e) {
+            if (Thread.currentThread().isInterrupted() || e.code().equals(ErrorCodes.NOT_FOUND)) {
+                throw e;
+            }
+            // A worker cannot read the state. Other errors are temporary, for example while the leader changes.
+            return new Progress(isSelf && e.code().equals(ErrorCodes.NOT_A_MANAGER), e.getMessage());
+        }
+        if (node.getSpec().getDesiredRole() != role.role()) {
+            throw SkepException.state(
+                    "ROLE_CHANGED",
+                    "another command has changed the role of node " + Names.of(node),
+                    "see \"node ls\"");
+        }
+        String message = node.getStatus().getMessage();
+        return new Progress(!isInProgress(node), message.isEmpty() ? "" : "the node " + message);
+    }
+
+    private static void printFaultTolerance(Control control, String prefix, Session session) {
+        try {
+            session.err().println(prefix + ManagerSummary.of(control.clusters().managers()));
+        } catch (SkepException e) {
+            session.err().println(prefix + "Cannot read the status of the managers: " + e.getMessage());
         }
     }
 }

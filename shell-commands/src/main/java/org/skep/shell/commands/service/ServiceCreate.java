@@ -27,9 +27,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
 import org.skep.shell.commands.ObjectLookup;
-import org.skep.shell.commands.completion.ConfigNames;
-import org.skep.shell.commands.completion.NetworkNames;
-import org.skep.shell.commands.completion.SecretNames;
+import org.skep.shell.commands.completion.ImageNames;
 import org.skep.shell.commands.completion.StrategyNames;
 import org.skep.shell.commands.field.FlagCandidates;
 import org.skep.shell.commands.field.ParsedFlags;
@@ -56,7 +54,11 @@ import picocli.CommandLine.Spec;
 @Command(name = "create", description = "Create a new service")
 public final class ServiceCreate implements ShellCommand, DynamicFlags {
 
-    @Parameters(index = "0", paramLabel = "IMAGE", description = "Image to run")
+    @Parameters(
+            index = "0",
+            paramLabel = "IMAGE",
+            description = "Image to run",
+            completionCandidates = ImageNames.class)
     private String image;
 
     @Parameters(index = "1..*", arity = "0..*", paramLabel = "COMMAND", description = "Command and its arguments")
@@ -92,8 +94,7 @@ public final class ServiceCreate implements ShellCommand, DynamicFlags {
     @Spec
     void command(CommandSpec spec) {
         command = spec;
-        FlagCandidates completions = new FlagCandidates(
-                new NetworkNames(control), new ConfigNames(control), new SecretNames(control), strategies);
+        FlagCandidates completions = FlagCandidates.of(control, strategies);
         ServiceFields.declare(spec, ServiceOperation.CREATE, completions);
         pluginFlags.declare(spec, completions);
     }

@@ -30,7 +30,7 @@ public final class ServiceLs implements ShellCommand {
     private ListOptions options = new ListOptions();
 
     @Mixin
-    private FilterOption filter = new FilterOption();
+    private FilterOption filter = new FilterOption(() -> ServiceTable.KEYS);
 
     private final Control control;
 

@@ -19,9 +19,6 @@ import org.skep.control.status.Goal;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.shell.commands.ConflictRetry;
-import org.skep.shell.commands.completion.ConfigNames;
-import org.skep.shell.commands.completion.NetworkNames;
-import org.skep.shell.commands.completion.SecretNames;
 import org.skep.shell.commands.completion.ServiceNames;
 import org.skep.shell.commands.completion.StrategyNames;
 import org.skep.shell.commands.field.FlagCandidates;
@@ -82,8 +79,7 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags {
     @Spec
     void command(CommandSpec spec) {
         command = spec;
-        FlagCandidates completions = new FlagCandidates(
-                new NetworkNames(control), new ConfigNames(control), new SecretNames(control), strategies);
+        FlagCandidates completions = FlagCandidates.of(control, strategies);
         ServiceFields.declare(spec, ServiceOperation.UPDATE, completions);
         pluginFlags.declare(spec, completions);
     }

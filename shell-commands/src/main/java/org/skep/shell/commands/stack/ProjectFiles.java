@@ -34,7 +34,7 @@ record ProjectFiles(String directory, Optional<byte[]> stdinComposeFile, Sources
 
     /** Reads standard input, which holds a Compose file or an archive of the whole project. */
     static ProjectFiles ofStdin(Session session, ArchiveReader archiveReader) {
-        BufferedInputStream in = new BufferedInputStream(session.in());
+        BufferedInputStream in = new BufferedInputStream(session.typed() ? session.open(STDIN) : session.in());
         try {
             // Check whether the input starts with a tar or gzip header.
             if (ArchivedFiles.isNext(in)) {

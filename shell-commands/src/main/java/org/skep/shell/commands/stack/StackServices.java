@@ -38,7 +38,7 @@ public final class StackServices implements ShellCommand {
     private ListOptions options = new ListOptions();
 
     @Mixin
-    private FilterOption filter = new FilterOption();
+    private FilterOption filter = new FilterOption(() -> ServiceTable.KEYS);
 
     private final Control control;
 

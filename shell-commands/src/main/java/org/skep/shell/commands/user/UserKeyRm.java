@@ -13,6 +13,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.shell.commands.Confirmation;
 import org.skep.shell.users.UserKey;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,7 +47,10 @@ public final class UserKeyRm implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) {
+    public Outcome run(Session session) throws InterruptedException {
+        if (name.equals(session.user())) {
+            new Confirmation(session).requireAtPrompt("This removes your own key. You need another key to log in.");
+        }
         return Outcome.each(ifExists.select(keys, this::exists), key -> {
             users.removeKey(name, key, session);
             return Outcome.text(key);

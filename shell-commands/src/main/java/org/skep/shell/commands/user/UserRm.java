@@ -12,6 +12,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.shell.commands.Confirmation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,7 +42,10 @@ public final class UserRm implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) {
+    public Outcome run(Session session) throws InterruptedException {
+        if (names.contains(session.user())) {
+            new Confirmation(session).requireAtPrompt("This removes your own user. You cannot log in again.");
+        }
         return Outcome.each(
                 ifExists.select(names, name -> users.find(name, local).isPresent()), name -> {
                     users.remove(name, local, session);

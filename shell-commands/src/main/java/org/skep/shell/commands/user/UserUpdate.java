@@ -14,6 +14,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.shell.commands.Confirmation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -53,9 +54,12 @@ public final class UserUpdate implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) {
+    public Outcome run(Session session) throws InterruptedException {
         if (allStacks && !stacks.isEmpty()) {
             throw SkepException.user("INVALID_ARGUMENT", "--stack cannot be combined with --all-stacks", "");
+        }
+        if (name.equals(session.user()) && (!stacks.isEmpty() || role != null && role != Role.ADMIN)) {
+            new Confirmation(session).requireAtPrompt("This reduces your own rights. Only another admin can undo it.");
         }
         if (allStacks || !stacks.isEmpty()) {
             users.setStacks(name, stacks, Optional.ofNullable(role), session);

@@ -56,7 +56,7 @@ public final class VolumeLs implements ShellCommand {
     private ListOptions options = new ListOptions();
 
     @Mixin
-    private FilterOption filter = new FilterOption();
+    private FilterOption filter = new FilterOption(() -> filterKeys());
 
     private final Control control;
 

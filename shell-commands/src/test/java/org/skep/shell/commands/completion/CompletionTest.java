@@ -37,6 +37,16 @@ class CompletionTest {
     }
 
     @Test
+    void completesOnlyWhatFits() {
+        control.nodes.add(Fakes.node());
+        control.nodes.add(Fakes.node("node2aaaaaaaaaaaaaaaaaaaa", "host2", false));
+
+        assertThat(new WorkerNames(control)).containsExactly("host2");
+        assertThat(new ManagerNames(control)).containsExactly("host1");
+        assertThat(new Constraints(control)).contains("node.hostname==host2", "node.role==manager");
+    }
+
+    @Test
     void completesNothingOutsideSwarm() {
         Control outside = (Control)
                 Proxy.newProxyInstance(Control.class.getClassLoader(), new Class<?>[] {Control.class}, (p, m, a) -> {

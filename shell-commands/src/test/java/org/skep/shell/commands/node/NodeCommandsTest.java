@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -167,6 +166,7 @@ class NodeCommandsTest {
                         Node host10 promoted to a manager in the swarm.
                         Error: no such node: nope
                         Error: node host1 is already a manager""");
+        assertThat(session.stderr()).contains("host2: is a manager. ");
         assertThat(desired(2)).isEqualTo(NodeRole.NODE_ROLE_MANAGER);
         assertThat(CommandRunner.print(CommandRunner.run(new NodeDemote(control), session, "host2")))
                 .isEqualTo("Manager host2 demoted in the swarm.");
@@ -187,12 +187,25 @@ class NodeCommandsTest {
     }
 
     @Test
+    void asksBeforeThisNodeIsDemoted() {
+        CommandRunner.run(new NodePromote(control), session, "host2");
+        session.screen(80, 24).typing("n");
+
+        assertThatThrownBy(() -> CommandRunner.run(new NodeDemote(control), session, "self"))
+                .hasMessageContaining("not confirmed");
+        assertThat(session.stderr()).contains("log in to another manager (host2)");
+        assertThat(desired(0)).isEqualTo(NodeRole.NODE_ROLE_MANAGER);
+
+        CommandRunner.run(new NodeDemote(control), session.typing("y"), "self");
+        assertThat(desired(0)).isEqualTo(NodeRole.NODE_ROLE_WORKER);
+    }
+
+    @Test
     void reportsBlockedRoleChange() {
         control.roleChangeBlocker = "cannot be given a vote yet: it does not answer";
-        assertThat(CommandRunner.print(CommandRunner.run(new NodePromote(control, Duration.ZERO), session, "host2")))
-                .isEqualTo("""
-                        Node host2 promoted to a manager in the swarm.
-                        It is not a manager yet: the node cannot be given a vote yet: it does not answer""");
+        assertThat(CommandRunner.print(CommandRunner.run(new NodePromote(control), session, "--timeout=1ms", "host2")))
+                .startsWith("Error: node host2 is not a manager after 1ms; the node cannot be given a vote yet");
+        assertThat(session.stderr()).startsWith("host2: becoming a manager; the node cannot be given a vote yet");
         assertThat(CommandRunner.print(CommandRunner.run(new NodeInspect(control), session, "--pretty", "host2")))
                 .contains("Message:", "cannot be given a vote yet: it does not answer");
     }

@@ -97,6 +97,22 @@ class UserCommandsTest {
     }
 
     @Test
+    void asksBeforeTheUserLosesAccess() {
+        run(new UserAdd(management(null)), "ada", "--role", "admin", "--key", key);
+        FakeSession prompt = new FakeSession().screen(80, 24).typing("n");
+
+        assertThatThrownBy(() -> CommandRunner.run(new UserRm(management(null)), prompt, "ada"))
+                .hasMessageContaining("not confirmed");
+        assertThatThrownBy(() -> CommandRunner.run(new UserKeyRm(management(null)), prompt, "ada", "anna@home"))
+                .hasMessageContaining("not confirmed");
+        assertThatThrownBy(() -> CommandRunner.run(new UserUpdate(management(null)), prompt, "--role=viewer", "ada"))
+                .hasMessageContaining("not confirmed");
+        assertThat(users.role("ada")).contains(Role.ADMIN);
+
+        assertThat(run(new UserRm(management(null)), "ada")).as("a script").isEqualTo("ada");
+    }
+
+    @Test
     void addsAndRemovesUserWithKey() {
         assertThat(run(new UserAdd(management(null)), "anna", "--role", "operator", "--key", key))
                 .isEqualTo("anna");

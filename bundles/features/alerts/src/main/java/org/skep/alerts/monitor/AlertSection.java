@@ -51,15 +51,14 @@ public final class AlertSection implements DashboardSection {
 
     private Content content(Page page, SwarmView view) {
         List<AlertStatus> alerts = AlertStatus.all(view, swarm.now());
-        long firing = alerts.stream().filter(status -> status.alert().firing()).count();
         List<Row> rows = alerts.stream()
                 .filter(status -> page == Page.OWN || status.alert().firing())
                 .sorted(Comparator.comparing((AlertStatus status) -> !isUrgent(status))
                         .thenComparing(status -> status.alert().condition().severity() != Severity.CRITICAL))
                 .map(status -> row(status, view))
                 .toList();
-        String problem = firing == 0 ? "" : firing == 1 ? "1 alert is firing" : firing + " alerts are firing";
-        return new Content(COLUMNS, rows, List.of(), problem);
+        return new Content(
+                COLUMNS, rows, List.of(), FiringAlerts.describe(alerts).orElse(""));
     }
 
     private static boolean isUrgent(AlertStatus status) {
