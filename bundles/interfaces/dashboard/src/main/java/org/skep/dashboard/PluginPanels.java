@@ -121,7 +121,7 @@ public final class PluginPanels {
     }
 
     /** Starts all calls first, so that slow sections share one timeout. */
-    private List<SectionJson.Section> read(Location location) {
+    List<SectionJson.Section> read(Location location) {
         List<Supplier<SectionJson.Section>> calls = new ArrayList<>();
         for (PluginService<DashboardSection> service : sections.all()) {
             try {

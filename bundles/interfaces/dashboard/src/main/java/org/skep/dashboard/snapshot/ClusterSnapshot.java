@@ -1,5 +1,6 @@
 package org.skep.dashboard.snapshot;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,19 @@ public record ClusterSnapshot(Map<String, Map<String, Object>> sections) {
 
     public Map<String, Object> section(String name) {
         return sections.getOrDefault(name, Map.of());
+    }
+
+    public SnapshotObject swarm() {
+        return SnapshotObject.of("", section("swarm"));
+    }
+
+    /** Returns the objects of a section, such as {@code nodes}, sorted by name. */
+    public List<SnapshotObject> objects(String section) {
+        return section(section).entrySet().stream()
+                .map(entry -> SnapshotObject.of(entry.getKey(), entry.getValue()))
+                .sorted(Comparator.comparing((SnapshotObject object) -> object.text("name"))
+                        .thenComparing(SnapshotObject::id))
+                .toList();
     }
 
     /** Returns a copy in which one section is added or replaced. */

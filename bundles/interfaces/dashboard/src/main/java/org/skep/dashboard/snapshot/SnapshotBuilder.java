@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.control.LocalTasks;
+import org.skep.control.ManagerSummary;
 import org.skep.control.Swarm;
 import org.skep.control.status.ServiceState;
 import org.skep.protocol.CheckedUpdates;
@@ -56,19 +57,30 @@ public final class SnapshotBuilder {
     public ClusterSnapshot build(ClusterSnapshot previous, Consumer<ClusterSnapshot> onPartial) {
         Map<String, Object> state = readSwarmState();
         if (state.getOrDefault("leader", "").equals("")) {
-            onPartial.accept(previous.with(SWARM_SECTION, state));
+            onPartial.accept(withSwarm(previous, state));
         }
         try {
             LocalTasks tasks = control.localTasks();
             boolean includeTasks = tasks.size() <= MAX_TASKS;
             Map<String, Object> stateWithCount = new HashMap<>(state);
             stateWithCount.put("omittedTasks", includeTasks ? 0 : tasks.size());
-            return readObjects(previous, tasks, includeTasks).with(SWARM_SECTION, stateWithCount);
+            return withSwarm(readObjects(previous, tasks, includeTasks), stateWithCount);
         } catch (SkepException e) {
             Map<String, Object> stateWithError = new HashMap<>(state);
             stateWithError.put("problem", e.line());
-            return previous.with(SWARM_SECTION, stateWithError);
+            return withSwarm(previous, stateWithError);
         }
+    }
+
+    /** Returns a snapshot with only the parts that require no leader. */
+    public ClusterSnapshot swarmOnly() {
+        return withSwarm(ClusterSnapshot.EMPTY, readSwarmState());
+    }
+
+    private static ClusterSnapshot withSwarm(ClusterSnapshot objects, Map<String, Object> state) {
+        Map<String, Object> withProblems = new HashMap<>(state);
+        withProblems.put("problems", Problems.of(objects.with(SWARM_SECTION, state)));
+        return objects.with(SWARM_SECTION, withProblems);
     }
 
     /** Reads this node's swarm membership and the status of the managers. */
@@ -82,6 +94,7 @@ public final class SnapshotBuilder {
         try {
             Managers managers = control.clusters().managers();
             state.put("leader", managers.getLeader());
+            state.put("managerSummary", ManagerSummary.of(managers));
             state.put("quorumLost", managers.getLostQuorum());
             // The number of managers that can fail without a loss of quorum.
             state.put("mayFail", managers.getMayFail());

@@ -1,0 +1,244 @@
+package org.skep.dashboard;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntUnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.skep.api.command.Column;
+import org.skep.api.command.ListOptions;
+import org.skep.api.command.Outcome;
+import org.skep.api.command.Session.Screen;
+import org.skep.dashboard.snapshot.ClusterSnapshot;
+import org.skep.dashboard.snapshot.SnapshotObject;
+
+/** Lays out the output of {@code overview}. On a terminal, the tables share the rows of the screen. */
+record OverviewScreen(
+        ClusterSnapshot snapshot, List<SectionJson.Section> sections, Optional<Screen> screen, Instant now) {
+
+    /** The header of {@code watch}, and the line of the cursor. */
+    private static final int RESERVED_LINES = 3;
+
+    private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,18}Z");
+    private static final int MIN_CELL_WIDTH = 12;
+    private static final int COLUMN_GAP = 2;
+
+    private record Table(List<String> headers, List<List<String>> rows) {}
+
+    Outcome render() {
+        List<Table> tables = new ArrayList<>();
+        tables.add(problems());
+        sections.stream().filter(OverviewScreen::hasProblem).map(this::table).forEach(tables::add);
+        tables.add(nodes());
+        tables.add(services());
+        sections.stream()
+                .filter(section -> !hasProblem(section))
+                .map(this::table)
+                .forEach(tables::add);
+        tables.removeIf(table -> table.rows().isEmpty());
+
+        List<String> heading = Stream.of(headline(), snapshot.swarm().text("managerSummary"))
+                .flatMap(this::wrap)
+                .toList();
+        List<Outcome> parts = new ArrayList<>(List.of(new Outcome.Text(heading)));
+        int[] shown = shareRows(tables, heading.size());
+        for (int i = 0; i < tables.size(); i++) {
+            parts.add(Outcome.text(""));
+            parts.add(outcome(tables.get(i), shown[i]));
+        }
+        return new Outcome.Several(parts, List.of());
+    }
+
+    private static boolean hasProblem(SectionJson.Section section) {
+        return !section.content().problem().isEmpty();
+    }
+
+    private String headline() {
+        SnapshotObject swarm = snapshot.swarm();
+        if (swarm.text("quorumLost").equals("true")) {
+            return "The quorum is lost. Run \"doctor\".";
+        }
+        List<String> sentences = new ArrayList<>();
+        sections.stream()
+                .filter(OverviewScreen::hasProblem)
+                .forEach(section -> sentences.add(section.content().problem()));
+        int problems = problems().rows().size();
+        if (problems > 0) {
+            sentences.add("The swarm has " + problems + (problems == 1 ? " problem" : " problems"));
+        }
+        long converging = snapshot.objects("services").stream()
+                .filter(service -> service.text("phase").equals("moving"))
+                .count();
+        if (converging > 0) {
+            sentences.add(converging + (converging == 1 ? " service is" : " services are") + " converging");
+        }
+        return sentences.isEmpty() ? "The swarm is healthy." : String.join(". ", sentences) + ".";
+    }
+
+    /** A section that has failed is a problem, because the section may have had a problem to report. */
+    private Table problems() {
+        Stream<String> ofSwarm = snapshot.swarm().objects("problems").stream().map(problem -> {
+            String node = problem.object("node").text("name");
+            String service = problem.text("service");
+            String subject = !node.isEmpty() ? "Node " + node : service.isEmpty() ? "" : "Service " + service;
+            String detail = problem.text("detail");
+            return (subject + " " + problem.text("summary")).strip() + (detail.isEmpty() ? "" : ": " + detail);
+        });
+        Stream<String> ofSections = sections.stream()
+                .filter(section -> !section.error().isEmpty())
+                .map(section -> "Cannot read " + section.title() + ": " + section.error());
+        return new Table(
+                List.of("PROBLEMS"),
+                Stream.concat(ofSwarm, ofSections).map(List::of).toList());
+    }
+
+    private Table nodes() {
+        Map<String, Long> running = snapshot.objects("tasks").stream()
+                .filter(task -> task.text("state").equals("running")
+                        && task.text("wanted").equals("true"))
+                .collect(Collectors.groupingBy(task -> task.text("node"), Collectors.counting()));
+        boolean hasTasks = snapshot.swarm().number("omittedTasks") == 0;
+        return new Table(
+                List.of("NODE", "STATUS", "AVAILABILITY", "MANAGER STATUS", "TASKS"),
+                snapshot.objects("nodes").stream()
+                        .sorted(Comparator.comparing(node -> node.text("state").equals("ready")))
+                        .map(node -> List.of(
+                                node.text("name"),
+                                node.text("state"),
+                                node.text("availability"),
+                                node.text("manager"),
+                                hasTasks && node.text("state").equals("ready")
+                                        ? String.valueOf(running.getOrDefault(node.id(), 0L))
+                                        : ""))
+                        .toList());
+    }
+
+    private Table services() {
+        List<String> phases = List.of("stuck", "moving", "converged");
+        return new Table(
+                List.of("SERVICE", "REPLICAS", "STATE", "IMAGE"),
+                snapshot.objects("services").stream()
+                        .sorted(Comparator.comparing(service -> phases.indexOf(service.text("phase"))))
+                        .map(service -> List.of(
+                                service.text("name"),
+                                service.text("done") + "/" + service.text("total"),
+                                switch (service.text("phase")) {
+                                    case "moving" -> "converging";
+                                    case "converged" -> "ready";
+                                    default -> service.text("phase");
+                                },
+                                service.text("image").replaceFirst("@sha256:.*", "")))
+                        .toList());
+    }
+
+    private Table table(SectionJson.Section section) {
+        List<String> headers = section.content().columns().stream()
+                .map(column -> column.toUpperCase(Locale.ROOT))
+                .toList();
+        return new Table(
+                headers,
+                section.content().rows().stream()
+                        .filter(row -> !headers.isEmpty() && row.cells().size() >= headers.size())
+                        .map(row -> row.cells().stream()
+                                .map(cell -> withAges(cell.text()))
+                                .toList())
+                        .toList());
+    }
+
+    /** Shows past times as the dashboard does. */
+    private String withAges(String text) {
+        return TIME.matcher(text).replaceAll(time -> {
+            try {
+                Duration age = Duration.between(Instant.parse(time.group()), now);
+                return age.isNegative() ? time.group() : describe(age);
+            } catch (DateTimeParseException e) {
+                return time.group();
+            }
+        });
+    }
+
+    private static String describe(Duration age) {
+        if (age.toDays() > 0) {
+            return age.toDays() + "d ago";
+        }
+        return age.toHours() > 0 ? age.toHours() + "h ago" : age.toMinutes() + "m ago";
+    }
+
+    /** Gives the tables one row at a time, in turn. Each table has at least one row, a header and a blank line. */
+    private int[] shareRows(List<Table> tables, int headingLines) {
+        int[] shown = new int[tables.size()];
+        Arrays.fill(shown, 1);
+        int free =
+                screen.map(Screen::height).orElse(Integer.MAX_VALUE) - RESERVED_LINES - headingLines - 3 * shown.length;
+        for (int before = Integer.MAX_VALUE; free < before; ) {
+            before = free;
+            for (int i = 0; i < shown.length && free > 0; i++) {
+                if (shown[i] < tables.get(i).rows().size()) {
+                    shown[i]++;
+                    free--;
+                }
+            }
+        }
+        return shown;
+    }
+
+    /** The first header counts the rows that are omitted, so that the count needs no line. */
+    private Outcome outcome(Table table, int shown) {
+        List<List<String>> rows = table.rows().subList(0, shown);
+        List<String> headers = new ArrayList<>(table.headers());
+        if (shown < table.rows().size()) {
+            headers.set(0, headers.get(0) + " (" + shown + " of " + table.rows().size() + ")");
+        }
+        int[] widths = fit(headers, rows);
+        List<Column<List<String>>> columns = IntStream.range(0, widths.length)
+                .mapToObj(i -> Column.<List<String>>of(headers.get(i), "", row -> shorten(row.get(i), widths[i])))
+                .toList();
+        return Outcome.table(columns, rows, new ListOptions());
+    }
+
+    /** Returns the widths of the first columns that fit, so that each row takes one line. */
+    private int[] fit(List<String> headers, List<List<String>> rows) {
+        int width = screen.map(Screen::width).orElse(Integer.MAX_VALUE);
+        int[] widths = IntStream.range(0, headers.size())
+                .map(i -> Stream.concat(Stream.of(headers), rows.stream())
+                        .mapToInt(row -> row.get(i).length())
+                        .max()
+                        .orElse(0))
+                .toArray();
+        IntUnaryOperator slack =
+                i -> widths[i] - Math.max(MIN_CELL_WIDTH, headers.get(i).length());
+        int count = widths.length;
+        while (count > 0 && IntStream.of(widths).limit(count).sum() + COLUMN_GAP * (count - 1) > width) {
+            int widest = IntStream.range(0, count)
+                    .boxed()
+                    .max(Comparator.comparingInt(slack::applyAsInt))
+                    .orElseThrow();
+            if (slack.applyAsInt(widest) > 0) {
+                widths[widest]--;
+            } else {
+                count--;
+            }
+        }
+        return Arrays.copyOf(widths, Math.max(1, count));
+    }
+
+    private static String shorten(String text, int width) {
+        return text.length() <= width ? text : text.substring(0, width - 1) + "\u2026";
+    }
+
+    private Stream<String> wrap(String text) {
+        return screen.filter(present -> text.length() > present.width()).isPresent()
+                ? Stream.of(text.split("(?<=\\.) "))
+                : Stream.of(text);
+    }
+}
