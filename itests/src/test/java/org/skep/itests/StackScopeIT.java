@@ -475,8 +475,8 @@ class StackScopeIT {
                             "stack logs --deploy {}-git",
                             "stack sync {}-git",
                             "stack suspend {}-git",
-                            "stack unlink {}-git",
                             "stack resume {}-git",
+                            "stack unlink {}-git",
                             "stack rm {}-git"),
                     "status 0",
                     row -> output(sshAs("ci", "", row)));

@@ -1,7 +1,7 @@
 package org.skep.shell.commands.service;
 
 import org.skep.api.command.Differences;
-import org.skep.control.server.content.ContentReferenceResolver;
+import org.skep.control.FileDefaults;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.ServiceSpec;
 import org.skep.shell.commands.field.SpecChanges;
@@ -29,9 +29,9 @@ final class ServiceDifferences {
         builder.getTaskBuilder().getPlacementBuilder().clearPlatforms();
         ContainerSpec.Builder container = builder.getTaskBuilder().getContainerBuilder();
         container.getSecretsBuilderList().forEach(secret -> secret.clearSecretId()
-                .setFile(ContentReferenceResolver.withDefaults(secret.getFile(), secret.getSecretName())));
+                .setFile(FileDefaults.apply(secret.getFile(), secret.getSecretName())));
         container.getConfigsBuilderList().forEach(config -> config.clearConfigId()
-                .setFile(ContentReferenceResolver.withDefaults(config.getFile(), config.getConfigName())));
+                .setFile(FileDefaults.apply(config.getFile(), config.getConfigName())));
         return builder;
     }
 }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
+import org.skep.control.FileDefaults;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.FileTarget;
@@ -17,8 +18,6 @@ import org.skep.store.View;
 /** Resolves and validates a service's references to secrets and configs. */
 public final class ContentReferenceResolver {
 
-    private static final String ROOT_ID = "0";
-    private static final int DEFAULT_MODE = 0444;
     private static final int MAX_MODE = 07777;
     /** The largest valid user or group ID. The next value, 0xFFFFFFFF, is -1 as a 32-bit number. */
     private static final long MAX_OWNER_ID = 0xFFFF_FFFEL;
@@ -96,21 +95,11 @@ public final class ContentReferenceResolver {
         return complete(noun, reference, contents.newest(first).id(), first.name());
     }
 
-    /** @param name the name of the secret or config */
-    public static FileTarget withDefaults(FileTarget file, String name) {
-        return FileTarget.newBuilder()
-                .setName(file.getName().isEmpty() ? name : file.getName())
-                .setUid(file.getUid().isEmpty() ? ROOT_ID : file.getUid())
-                .setGid(file.getGid().isEmpty() ? ROOT_ID : file.getGid())
-                .setMode(file.getMode() == 0 ? DEFAULT_MODE : file.getMode())
-                .build();
-    }
-
     private static ContentReference complete(String noun, ContentReference reference, String id, String name) {
         if (!reference.env().isEmpty()) {
             return reference.withVersion(id, name);
         }
-        FileTarget complete = withDefaults(reference.file(), name);
+        FileTarget complete = FileDefaults.apply(reference.file(), name);
         String prefix = noun + " " + name + ": ";
         if (!VALID_PATH.matcher(complete.getName()).matches()) {
             throw invalid(
