@@ -80,6 +80,8 @@ final class OsgiRuntime {
         properties.put(Constants.FRAMEWORK_BEGINNING_STARTLEVEL, Integer.toString(distribution.highestStartLevel()));
         properties.put(Constants.FRAMEWORK_BSNVERSION, Constants.FRAMEWORK_BSNVERSION_MULTIPLE);
         properties.put(FelixConstants.LOG_LOGGER_PROP, new FrameworkLog());
+        // By default, stopping a plug-in that is blocked in a component's constructor would first wait for a minute.
+        properties.put("ds.stop.timeout.milliseconds", "5000");
         // The state directory's lock already excludes other daemons.
         properties.put("felix.cache.locking", "false");
         return properties;

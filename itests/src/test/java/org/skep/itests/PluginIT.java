@@ -100,6 +100,17 @@ class PluginIT {
                 .contains("deploy/scratch.jar: scratch.jar is not a bundle: it is not a jar file"));
     }
 
+    @Test
+    void installsAFileThatWasDeployedWhileTheDaemonWasStopped() throws IOException {
+        node.stop();
+        Files.copy(JAR, node.stateDir().resolve("deploy/scratch.jar"));
+
+        node.start();
+
+        await("the plug-in is installed").atMost(TIMEOUT).until(() -> node.log().contains("installed " + NAME));
+        assertThat(bundleState()).isEqualTo("active deployed");
+    }
+
     private String bundleState() {
         return node.skep("bundle", "ls", "--format", "{{.Name}}:{{.State}} {{.Origin}}").lines().stream()
                 .filter(line -> line.startsWith(NAME + ":"))

@@ -9,16 +9,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.BundleManifests;
 import org.skep.itests.Distribution;
+import org.skep.itests.FaultyPlugin;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests the example plug-in on every node of a swarm. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SwarmPluginsIT {
 
     private static final String BUNDLE = "org.example.scratch";
@@ -37,6 +42,7 @@ class SwarmPluginsIT {
     }
 
     @Test
+    @Order(1)
     void everyNodeRunsTheSwarmsPluginVersion() {
         assertRejected("plugin install /etc/hostname", "/etc/hostname is not a bundle");
         assertThat(swarm.skep("plugin install --name scratch " + JAR)).contains("scratch 1.0.0 runs on 3 of 3 nodes");
@@ -77,6 +83,41 @@ class SwarmPluginsIT {
                 .allMatch(host -> version(host).isEmpty() && countFiles(host) == 0));
         assertThat(swarm.runningTasks("user")).as("no task was replaced").isEqualTo(tasks);
         swarm.skep("service rm user");
+    }
+
+    /** Needs the worker that the first test joins. */
+    @Test
+    @Order(2)
+    void failureOnOneNodeRollsBackAllNodesAndTasksStayWithLocalData() {
+        FaultyPlugin plugin = new FaultyPlugin(lateJoiner.home());
+        swarm.skep("plugin install --name faulty " + plugin.jar(1, "none"));
+
+        Result update = swarm.anyManager().skep("plugin update faulty " + plugin.jar(2, "throws on host4"));
+
+        assertThat(update.expect(1).err())
+                .contains("rolled back: host4: ", "no licence file", "faulty 1.0.0 runs on 4 of 4 nodes");
+
+        swarm.skep(
+                "service create -d --name db --constraint node.hostname==host4 --update-monitor 100ms --mount type=volume,source=data,target=/data,volume-driver=faulty any sleep 90012");
+        swarm.awaitRunning("db", 1);
+        SwarmFixture.eventually(
+                "the data is recorded", () -> swarm.skep("volume ls").contains("host4"));
+        swarm.skep("service update -d --constraint-rm node.hostname==host4 db");
+        swarm.skep("node drain --wait host4");
+        SwarmFixture.eventually("the task waits", () -> swarm.skep("service ps --no-trunc db")
+                .contains("the data of volume data is on node host4, which is drained"));
+        assertRejected("volume move data --to host1", "does not manage the data");
+
+        swarm.skep("volume update data --start-empty");
+        swarm.awaitRunning("db", 1);
+        SwarmFixture.eventually("the new data is recorded", () -> swarm.skep("volume ls")
+                .matches("(?s).* host[123] .*outdated data on host4.*"));
+        swarm.skep("node update --availability active host4");
+        swarm.skep("volume update data --use-node host4");
+        SwarmFixture.eventually(
+                "the task returns to its data", () -> swarm.skep("service ps --filter desired-state=running db")
+                        .matches("(?s).* host4 +Running +Running .*"));
+        swarm.skep("service rm db");
     }
 
     private static void assertRejected(String line, String reason) {

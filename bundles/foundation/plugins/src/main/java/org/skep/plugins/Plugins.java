@@ -1,7 +1,9 @@
 package org.skep.plugins;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.skep.api.node.SwarmBundles.Drivers;
 
 /**
  * Manages the bundles of this node. Methods return a plan; nothing changes until {@link Change#apply} is called. A
@@ -11,17 +13,24 @@ import java.util.Optional;
  */
 public interface Plugins {
 
+    /** The default time limit for the start of a bundle's components. */
+    Duration START_TIMEOUT = Duration.ofSeconds(30);
+
     List<BundleInfo> bundles();
 
     /**
      * Plans the installation of a bundle, which persists across restarts.
      *
      * @param file the name to use in messages
+     * @param timeout the time limit for the start of the bundle's components
      */
-    Change install(String file, byte[] jar);
+    Change install(String file, byte[] jar, Duration timeout);
 
     /** Plans an update, including its effect on dependent bundles. */
-    Change update(String bundle, String file, byte[] jar);
+    Change update(String bundle, String file, byte[] jar, Duration timeout);
+
+    /** Returns the drivers that a started bundle declares. */
+    Drivers drivers(String bundle);
 
     Change start(String bundle);
 

@@ -54,6 +54,9 @@ public final class FeatureLevel {
     /** The first level that stores what was serving before a release, and the users of work that runs later. */
     public static final int SAFETY_RULES = 4;
 
+    /** Updates of plug-ins with a trial and a rollback, and the locations of volumes whose drivers declare local data. */
+    public static final int SAFE_PLUGINS = 4;
+
     private FeatureLevel() {}
 
     /** Returns the lowest level of the managers among these nodes, but at most {@link #KNOWN}. */

@@ -2,6 +2,7 @@ package org.skep.protocol;
 
 import java.util.List;
 import java.util.Optional;
+import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeBackupStatus;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeLocation;
@@ -13,13 +14,23 @@ public final class VolumeLocations {
 
     private VolumeLocations() {}
 
-    /** Returns whether the swarm records the volume's locations. Options refer to storage that Skep does not manage. */
+    /** Returns whether Skep finds, moves and backs up the volume's data. Options refer to storage that Skep does not manage. */
     public static boolean isTracked(Volume volume) {
         return isTracked(volume.getSpec().getDriver());
     }
 
     public static boolean isTracked(Driver driver) {
         return (driver.getName().isEmpty() || driver.getName().equals(LOCAL_DRIVER)) && driver.getOptionsCount() == 0;
+    }
+
+    /** Returns whether the volume's driver is a plug-in that has declared local data, and a task has used the volume. */
+    public static boolean hasDriverData(Volume volume) {
+        return !isTracked(volume) && volume.getLocationsCount() > 0;
+    }
+
+    /** Returns the policy in effect. Skep cannot move the data of a plug-in's driver. */
+    public static RelocatePolicy policy(Volume volume) {
+        return hasDriverData(volume) ? RelocatePolicy.WAIT : volume.getSpec().getRelocate();
     }
 
     /** Returns the locations whose data tasks use. */

@@ -26,7 +26,7 @@ public interface Plugins {
     SwarmPlugin install(SwarmPlugin plugin, byte[] jar);
 
     /**
-     * Replaces the jar of a plug-in. If this method fails, the swarm is unchanged.
+     * Starts an update of a plug-in, which the leader continues. If this method fails, the swarm is unchanged.
      *
      * @param plugin the ID, and the metadata from the new jar's manifest
      * @throws org.skep.api.SkepException {@code NOT_FOUND}; {@code TOO_FEW_COPIES} if the jar cannot be replicated to a

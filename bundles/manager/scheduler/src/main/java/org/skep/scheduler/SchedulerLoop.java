@@ -110,6 +110,12 @@ final class SchedulerLoop implements Reconciler {
             index.removeNode(before.getId());
         } else {
             index.put(after);
+            if (before != null
+                    && !before.getDescription()
+                            .getLocalDataDriversList()
+                            .containsAll(after.getDescription().getLocalDataDriversList())) {
+                volumes.recorder().localDataDeclared(after.getId());
+            }
         }
         if (before == null || after == null || affectsFilters(before, after)) {
             pendingTasks.retry(group -> true);

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.Driver;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeSpec;
@@ -121,6 +122,98 @@ class VolumeSchedulingTest extends SchedulerFixture {
         Volume changed = change.apply(volume(name).toBuilder()).build();
         store.write(tx -> tx.update(changed));
         loops.settle();
+    }
+
+    /** Runs a task on node a, with a volume of the plug-in driver dir, which both nodes have. */
+    private String runOnPluginVolume(boolean declared) {
+        for (String id : List.of("a", "b")) {
+            change(
+                    id,
+                    node -> node.setDescription(node.getDescription().toBuilder()
+                            .mergeFrom(plugin("Volume", "dir"))
+                            .addAllLocalDataDrivers(declared ? List.of("dir") : List.of())));
+        }
+        service(1, "data");
+        store.write(tx -> tx.create(Volume.newBuilder()
+                .setId("v")
+                .setSpec(VolumeSpec.newBuilder()
+                        .setAnnotations(Annotations.newBuilder().setName("data"))
+                        .setDriver(Driver.newBuilder().setName("dir")))
+                .build()));
+        availability("b", NodeSpec.Availability.PAUSE);
+        String task = task("db", mounting("data"));
+        report(task, TaskState.RUNNING);
+        availability("b", NodeSpec.Availability.ACTIVE);
+        return task;
+    }
+
+    @Test
+    void waitsForTheLocalDataOfAPluginDriver() {
+        String old = runOnPluginVolume(true);
+        availability("a", NodeSpec.Availability.DRAIN);
+        assertThat(volume("data").hasMove()).isFalse();
+
+        String task = replace(old);
+
+        assertThat(status(task).getErr())
+                .isEqualTo(
+                        "the data of volume data is on node host-a, which is drained; to start without the data, run \"volume update data --start-empty\"");
+        state("a", NodeStatus.State.DOWN);
+        assertThat(status(task).getErr()).contains("host-a, which is down");
+        state("a", NodeStatus.State.READY);
+        availability("a", NodeSpec.Availability.ACTIVE);
+        assertThat(find(task).getNodeId()).isEqualTo("a");
+    }
+
+    @Test
+    void recordsNoDataOfAPluginDriverUntilTheDriverDeclaresLocalData() {
+        runOnPluginVolume(false);
+        assertThat(volume("data").getLocationsList()).isEmpty();
+
+        change(
+                "a",
+                node -> node.setDescription(node.getDescription().toBuilder().addLocalDataDrivers("dir")));
+
+        assertThat(volume("data").getLocationsList())
+                .extracting(VolumeLocation::getNodeId)
+                .containsExactly("a");
+    }
+
+    @Test
+    void recordsNoDataOfAPluginDriverWhileAManagerIsOlder() {
+        store.write(tx -> tx.create(
+                Cluster.newBuilder().setId("cluster").setFeatureLevel(3).build()));
+
+        runOnPluginVolume(true);
+
+        assertThat(volume("data").getLocationsList()).isEmpty();
+    }
+
+    @Test
+    void createsTheTemplatedVolumeOfAPluginDriverWithLocalData() {
+        change(
+                "b",
+                node -> node.setDescription(node.getDescription().toBuilder()
+                        .mergeFrom(plugin("Volume", "dir"))
+                        .addLocalDataDrivers("dir")));
+        service(2, "data-{{.Task.Slot}}");
+
+        report(
+                task("db", both(mounting("data-{{.Task.Slot}}"), task -> {
+                    task.getSpecBuilder()
+                            .getContainerBuilder()
+                            .getMountsBuilder(0)
+                            .getVolumeOptionsBuilder()
+                            .getDriverConfigBuilder()
+                            .setName("dir");
+                    return task;
+                })),
+                TaskState.RUNNING);
+
+        assertThat(volume("data-1").getSpec().getDriver().getName()).isEqualTo("dir");
+        assertThat(volume("data-1").getLocationsList())
+                .extracting(VolumeLocation::getNodeId)
+                .containsExactly("b");
     }
 
     @ParameterizedTest

@@ -71,7 +71,7 @@ class WorkerDriversTest extends WorkerTestBase {
         manager.assign(task("t1", container -> container.setImage("defect")));
         await("t1", TaskState.REJECTED);
         assertThat(manager.status("t1").orElseThrow().getErr())
-                .contains("unexpectedly")
+                .contains("unexpectedly", "java.lang.IllegalStateException")
                 .doesNotContain("index 3");
     }
 

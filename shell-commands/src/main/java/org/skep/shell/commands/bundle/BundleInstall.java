@@ -30,6 +30,9 @@ public final class BundleInstall implements ShellCommand {
     @Mixin
     private DryRunOption options = new DryRunOption();
 
+    @Mixin
+    private StartTimeoutOption timeout = new StartTimeoutOption();
+
     @Activate
     public BundleInstall(@Reference Plugins plugins) {
         this.plugins = plugins;
@@ -37,6 +40,6 @@ public final class BundleInstall implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return options.apply(plugins.install(file, session.read(file, JarFiles.MAX_SIZE)), session);
+        return options.apply(plugins.install(file, session.read(file, JarFiles.MAX_SIZE), timeout.value()), session);
     }
 }

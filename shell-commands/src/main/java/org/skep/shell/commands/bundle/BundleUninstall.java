@@ -1,16 +1,22 @@
 package org.skep.shell.commands.bundle;
 
+import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.plugins.Change;
 import org.skep.plugins.Plugins;
+import org.skep.shell.commands.plugin.DriverUsers;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -23,6 +29,7 @@ import picocli.CommandLine.Parameters;
 public final class BundleUninstall implements ShellCommand {
 
     private final Plugins plugins;
+    private final Control control;
 
     @Parameters(
             paramLabel = "BUNDLE",
@@ -34,12 +41,26 @@ public final class BundleUninstall implements ShellCommand {
     private DryRunOption options = new DryRunOption();
 
     @Activate
-    public BundleUninstall(@Reference Plugins plugins) {
+    public BundleUninstall(@Reference Plugins plugins, @Reference Control control) {
+        this.control = control;
         this.plugins = plugins;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return options.apply(plugins.uninstall(bundle), session);
+        Change change = plugins.uninstall(bundle);
+        driverWarnings().forEach(warning -> session.err().println("WARNING! " + warning));
+        return options.apply(change, session);
+    }
+
+    /** The command must also work on a worker, and without a leader. */
+    private List<String> driverWarnings() {
+        try {
+            return new DriverUsers(control).describe(plugins.drivers(bundle));
+        } catch (SkepException e) {
+            return e.code().equals(ErrorCodes.NOT_IN_SWARM)
+                    ? List.of()
+                    : List.of("Cannot list the services that use the bundle's drivers: " + e.getMessage());
+        }
     }
 }

@@ -36,6 +36,9 @@ public final class BundleUpdate implements ShellCommand {
     @Mixin
     private DryRunOption options = new DryRunOption();
 
+    @Mixin
+    private StartTimeoutOption timeout = new StartTimeoutOption();
+
     @Activate
     public BundleUpdate(@Reference Plugins plugins) {
         this.plugins = plugins;
@@ -43,6 +46,7 @@ public final class BundleUpdate implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return options.apply(plugins.update(bundle, file, session.read(file, JarFiles.MAX_SIZE)), session);
+        return options.apply(
+                plugins.update(bundle, file, session.read(file, JarFiles.MAX_SIZE), timeout.value()), session);
     }
 }

@@ -2,6 +2,7 @@ package org.skep.shell.commands.plugin;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -63,6 +64,16 @@ public final class PluginInspect implements ShellCommand {
         tree.put("Size", plugin.getFile().getSize());
         tree.put("CreatedAt", Times.instant(plugin.getCreatedAt()).toString());
         tree.put("UpdatedAt", Times.instant(plugin.getUpdatedAt()).toString());
+        if (plugin.hasPrevious()) {
+            tree.put("PreviousVersion", plugin.getPrevious().getVersion());
+        }
+        if (plugin.hasUpdate()) {
+            Map<String, Object> update = new LinkedHashMap<>();
+            update.put("State", plugin.getUpdate().getState().name().toLowerCase(Locale.ROOT));
+            update.put("Version", plugin.getUpdate().getTarget().getVersion());
+            update.put("Message", plugin.getUpdate().getError());
+            tree.put("UpdateStatus", update);
+        }
         tree.put(
                 "Nodes",
                 PluginNodeStatus.of(plugin, control.nodes().list()).stream()

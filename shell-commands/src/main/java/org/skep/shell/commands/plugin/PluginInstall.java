@@ -54,7 +54,7 @@ public final class PluginInstall implements ShellCommand {
         SwarmPlugin named = plugin.toBuilder()
                 .setName(name.isEmpty() ? plugin.getBundle() : name)
                 .build();
-        return waitOptions.await(control, control.plugins().install(named, jar));
+        return waitOptions.await(control, session, control.plugins().install(waitOptions.withStartTimeout(named), jar));
     }
 
     static SwarmPlugin withBundleMetadata(SwarmPlugin.Builder plugin, SwarmBundles.Description bundle) {

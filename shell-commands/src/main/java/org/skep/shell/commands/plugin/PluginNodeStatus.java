@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.PluginVersions;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.shell.commands.listing.NaturalOrder;
@@ -37,10 +38,7 @@ record PluginNodeStatus(Node node, State state, String problem) {
         if (node.getStatus().getState() == NodeStatus.State.DOWN) {
             return new PluginNodeStatus(node, State.DOWN, "the node is down");
         }
-        return node.getDescription().getPluginsList().stream()
-                .filter(reported -> reported.getId().equals(plugin.getId())
-                        && reported.getDigest().equals(plugin.getFile().getDigest()))
-                .findFirst()
+        return PluginVersions.report(plugin, node)
                 .map(HostPlugin::getProblem)
                 .map(problem -> new PluginNodeStatus(node, problem.isEmpty() ? State.RUNNING : State.FAILED, problem))
                 .orElseGet(

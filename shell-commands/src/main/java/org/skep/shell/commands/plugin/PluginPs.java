@@ -18,6 +18,8 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.extension.ControllerStatus;
 import org.skep.protocol.extension.ExtensionStatus;
+import org.skep.protocol.plugin.PluginUpdateStatus;
+import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.protocol.value.ByteSize;
 import org.skep.shell.commands.completion.PluginNames;
 import org.skep.shell.commands.listing.TableText;
@@ -64,11 +66,11 @@ public final class PluginPs implements ShellCommand {
     public Outcome run(Session session) {
         ExtensionStatus status = control.plugins().status(reference);
         // A built-in plug-in is part of Skep, so nodes report no status for it.
-        Optional<Outcome> nodes = control.plugins().list().stream()
+        Optional<SwarmPlugin> installed = control.plugins().list().stream()
                 .filter(plugin -> plugin.getBundle().equals(status.getOwner()))
-                .findFirst()
-                .map(plugin -> Outcome.table(
-                        COLUMNS, PluginNodeStatus.of(plugin, control.nodes().list()), options));
+                .findFirst();
+        Optional<Outcome> nodes = installed.map(plugin -> Outcome.table(
+                COLUMNS, PluginNodeStatus.of(plugin, control.nodes().list()), options));
         Outcome controllers = Outcome.table(CONTROLLER_COLUMNS, status.getControllersList(), options);
         List<Outcome> parts = new ArrayList<>(List.of(nodes.orElse(controllers)));
         // Scripts expect rows of one type.
@@ -76,6 +78,9 @@ public final class PluginPs implements ShellCommand {
             if (nodes.isPresent() && status.getControllersCount() > 0) {
                 parts.addAll(List.of(Outcome.text(""), controllers));
             }
+            installed
+                    .flatMap(plugin -> describe(plugin.getUpdate()))
+                    .ifPresent(line -> parts.add(Outcome.text("", line)));
             if (status.getResources() > 0) {
                 parts.add(Outcome.text(
                         "",
@@ -84,6 +89,16 @@ public final class PluginPs implements ShellCommand {
             }
         }
         return parts.size() == 1 ? parts.get(0) : new Outcome.Several(parts, List.of());
+    }
+
+    private static Optional<String> describe(PluginUpdateStatus update) {
+        String prefix = "Update to " + update.getTarget().getVersion() + ": ";
+        return switch (update.getState()) {
+            case TRIAL -> Optional.of(prefix + "being tried on one node");
+            case UPDATING -> Optional.of(prefix + "in progress on all nodes");
+            case ROLLED_BACK -> Optional.of(prefix + "rolled back: " + update.getError());
+            case COMPLETED, UNRECOGNIZED -> Optional.empty();
+        };
     }
 
     private static String formatState(ControllerStatus controller) {

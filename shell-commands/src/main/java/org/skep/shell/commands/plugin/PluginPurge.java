@@ -4,6 +4,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
@@ -12,7 +13,9 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.extension.PurgePluginRequest;
+import org.skep.shell.commands.Confirmation;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code plugin purge}: deletes the resources and settings of a plug-in that has been removed. */
@@ -25,6 +28,11 @@ public final class PluginPurge implements ShellCommand {
     @Parameters(paramLabel = "BUNDLE", description = "Symbolic name of the plugin's bundle")
     private String bundle;
 
+    @Option(
+            names = {"-f", "--force"},
+            description = "Do not prompt for confirmation")
+    private boolean force;
+
     private final Control control;
 
     @Activate
@@ -33,7 +41,13 @@ public final class PluginPurge implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) {
+    public Outcome run(Session session) throws InterruptedException {
+        if (!force
+                && session.typed()
+                && !new Confirmation(session)
+                        .confirm("This will delete all data and settings of plugin " + bundle + ".")) {
+            throw SkepException.user("CANCELLED", "plugin purge has been cancelled", "");
+        }
         control.leader()
                 .call(leader -> leader.purgePlugin(
                         PurgePluginRequest.newBuilder().setPlugin(bundle).build()));

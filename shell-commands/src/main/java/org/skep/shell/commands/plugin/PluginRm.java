@@ -1,10 +1,13 @@
 package org.skep.shell.commands.plugin;
 
 import java.util.List;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
@@ -13,8 +16,12 @@ import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.Node;
+import org.skep.protocol.plugin.SwarmPlugin;
+import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.completion.PluginNames;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code plugin rm}: uninstalls plug-ins from all nodes. Running tasks are not affected. */
@@ -31,6 +38,11 @@ public final class PluginRm implements ShellCommand {
             completionCandidates = PluginNames.class)
     private List<String> references;
 
+    @Option(
+            names = {"-f", "--force"},
+            description = "Do not prompt for confirmation")
+    private boolean force;
+
     private final Control control;
 
     @Activate
@@ -39,10 +51,32 @@ public final class PluginRm implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) {
+    public Outcome run(Session session) throws InterruptedException {
+        List<Node> nodes = control.nodes().list();
+        List<String> warnings = references.stream()
+                .flatMap(reference -> find(reference).stream())
+                .flatMap(plugin -> new DriverUsers(control).describe(DriverUsers.reported(plugin, nodes)).stream())
+                .toList();
+        if (force || !session.typed()) {
+            warnings.forEach(warning -> session.err().println("WARNING! " + warning));
+        } else if (!warnings.isEmpty() && !new Confirmation(session).confirm(String.join("\n", warnings))) {
+            throw SkepException.user("CANCELLED", "plugin rm has been cancelled", "");
+        }
         return Outcome.each(references, reference -> {
             control.leader().call(leader -> leader.removePlugin(LeaderStub.reference(reference)));
             return Outcome.text(reference);
         });
+    }
+
+    /** The removal reports an invalid reference. */
+    private Optional<SwarmPlugin> find(String reference) {
+        try {
+            return Optional.of(control.plugins().get(reference));
+        } catch (SkepException e) {
+            if (e.code().equals(ErrorCodes.NOT_FOUND) || e.code().equals("AMBIGUOUS")) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 }

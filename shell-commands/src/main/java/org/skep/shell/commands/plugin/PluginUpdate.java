@@ -12,6 +12,7 @@ import org.skep.api.node.SwarmBundles;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.protocol.PluginVersions;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.shell.commands.completion.PluginNames;
 import picocli.CommandLine.Command;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName({"plugin update", "plugin upgrade"})
 @Needs(Permission.MANAGE_PLUGINS)
-@Command(name = "update", description = "Update a plugin on every node")
+@Command(name = "update", description = "Update a plugin on one node and then on all nodes, or roll back if it fails")
 public final class PluginUpdate implements ShellCommand {
 
     @Parameters(
@@ -52,7 +53,8 @@ public final class PluginUpdate implements ShellCommand {
         SwarmPlugin current = control.plugins().get(reference);
         byte[] jar = session.read(file, PluginInstall.MAX_SIZE);
         // bundles.check() validates the JAR file and returns the metadata of its bundle.
-        SwarmPlugin next = PluginInstall.withBundleMetadata(current.toBuilder(), bundles.check(file, jar));
-        return waitOptions.await(control, control.plugins().update(next, jar));
+        SwarmPlugin next = PluginInstall.withBundleMetadata(
+                PluginVersions.withoutHistory(current).toBuilder(), bundles.check(file, jar));
+        return waitOptions.await(control, session, control.plugins().update(waitOptions.withStartTimeout(next), jar));
     }
 }

@@ -1,57 +1,47 @@
 package org.skep.shell.commands.plugin;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.stream.Collectors;
-import org.skep.api.SkepException;
+import java.util.Optional;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Session;
 import org.skep.control.Control;
+import org.skep.protocol.Times;
 import org.skep.protocol.plugin.SwarmPlugin;
-import org.skep.shell.commands.plugin.PluginNodeStatus.State;
-import org.skep.shell.commands.progress.WaitLoop;
 import picocli.CommandLine.Option;
 
-/**
- * Mixin for {@code --detach} of the plugin commands. Without the flag, a command waits until the plugin runs on all
- * nodes.
- */
+/** Mixin for the commands that start a version of a plugin, and wait until the version runs on all nodes. */
 public final class PluginWaitOptions {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     @Option(
             names = {"-d", "--detach"},
             description = "Exit immediately instead of waiting for the nodes")
     private boolean detach;
 
-    /**
-     * Waits until every node has reported the plugin's status. Skips nodes that are down; those nodes install the
-     * plugin when they reconnect.
-     */
-    Outcome await(Control control, SwarmPlugin plugin) throws InterruptedException {
-        String nameAndVersion = plugin.getName() + " " + plugin.getVersion();
-        List<PluginNodeStatus> statuses = WaitLoop.every(
-                        POLL_INTERVAL,
-                        () -> PluginNodeStatus.of(plugin, control.nodes().list()))
-                .timeout(TIMEOUT)
-                .until(current -> detach || current.stream().noneMatch(status -> status.state() == State.PENDING));
-        if (detach) {
-            return Outcome.text(nameAndVersion + " is being installed on " + statuses.size()
-                    + (statuses.size() == 1 ? " node" : " nodes"));
-        }
-        String summary = nameAndVersion + " runs on "
-                + PluginNodeStatus.formatRunningCount(statuses).replace("/", " of ") + " nodes";
-        if (statuses.stream().allMatch(status -> status.state() == State.RUNNING || status.state() == State.DOWN)) {
-            return Outcome.text(summary);
-        }
-        throw SkepException.state(
-                "PLUGIN_INCOMPLETE",
-                summary + "; "
-                        + statuses.stream()
-                                .filter(status -> status.state() == State.FAILED || status.state() == State.PENDING)
-                                .map(status -> status.hostname() + ": " + status.problem())
-                                .collect(Collectors.joining("; ")),
-                "the nodes keep retrying: see \"plugin ps " + plugin.getName() + "\"");
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            description = "Maximum time to wait (default: until the nodes have reported or timed out)",
+            converter = PositiveDuration.class)
+    private Duration timeout;
+
+    @Option(
+            names = "--start-timeout",
+            paramLabel = "DURATION",
+            description = "Maximum time for the plugin's start on each node (default: the plugin's last value, or 30s)",
+            converter = PositiveDuration.class)
+    private Duration startTimeout;
+
+    SwarmPlugin withStartTimeout(SwarmPlugin plugin) {
+        return startTimeout == null
+                ? plugin
+                : plugin.toBuilder()
+                        .setStartTimeout(Times.duration(startTimeout))
+                        .build();
+    }
+
+    /** @param plugin as the leader has stored it */
+    Outcome await(Control control, Session session, SwarmPlugin plugin) throws InterruptedException {
+        PluginProgress progress = new PluginProgress(control, session, plugin, Optional.ofNullable(timeout));
+        return detach ? progress.detach() : progress.await();
     }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * Writes a few small files with mode 0600 as a tar archive. A tar library would be ten times the size of this bundle.
  */
-final class TarWriter {
+public final class TarWriter {
 
     private static final int BLOCK_SIZE = 512;
     private static final int MODE_OFFSET = 100;
@@ -18,7 +18,7 @@ final class TarWriter {
     private TarWriter() {}
 
     /** @param files the contents by file name; names have at most 100 ASCII characters */
-    static byte[] of(Map<String, String> files, long modifiedEpochSeconds) {
+    public static byte[] of(Map<String, String> files, long modifiedEpochSeconds) {
         ByteArrayOutputStream tar = new ByteArrayOutputStream();
         files.forEach((name, text) -> {
             byte[] content = text.getBytes(StandardCharsets.UTF_8);

@@ -3,11 +3,14 @@ package org.skep.shell.commands.plugin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.ShellCommand;
+import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Service;
 import org.skep.protocol.extension.ControllerStatus;
 import org.skep.protocol.extension.ExtensionStatus;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
@@ -124,6 +127,48 @@ class PluginCommandsTest {
         assertThat(run(new PluginPurge(control), "org.example.old")).isEqualTo("org.example.old");
 
         assertThat(control.plugins.statuses).isEmpty();
+    }
+
+    @Test
+    void purgeAsksAtATerminal() {
+        control.plugins.statuses.put("org.example.old", ExtensionStatus.getDefaultInstance());
+        session.screen(80, 24).typing("n");
+
+        assertThatThrownBy(() -> run(new PluginPurge(control), "org.example.old"))
+                .hasMessage("plugin purge has been cancelled");
+        assertThat(control.plugins.statuses).hasSize(1);
+
+        run(new PluginPurge(control), "--force", "org.example.old");
+        assertThat(control.plugins.statuses).isEmpty();
+    }
+
+    @Test
+    void rmAsksAtATerminalIfServicesUseADriver() {
+        run(new PluginInstall(control, control.plugins), "--name", "scratch", "scratch.jar");
+        Node.Builder node = control.nodes.get(0).toBuilder();
+        node.getDescriptionBuilder().getPluginsBuilder(0).addNetworkDrivers("vlan");
+        control.nodes.set(0, node.build());
+        Network.Builder network = Network.newBuilder().setId("net1");
+        network.getSpecBuilder().getDriverConfigBuilder().setName("vlan");
+        control.networks.add(network.build());
+        Service.Builder web = Fakes.service("web", 1).toBuilder();
+        web.getSpecBuilder().getTaskBuilder().addNetworksBuilder().setTarget("net1");
+        control.services.addAll(List.of(web.build(), Fakes.service("other", 1)));
+        session.screen(80, 24).typing("n");
+
+        assertThatThrownBy(() -> run(new PluginRm(control), "scratch")).hasMessage("plugin rm has been cancelled");
+
+        assertThat(session.stderr()).contains("Network driver vlan is used by service web. ");
+        assertThat(control.plugins.list()).hasSize(1);
+    }
+
+    @Test
+    void newRejectsInvalidArguments() {
+        assertThatThrownBy(() -> run(new PluginNew(), "disk", "mine")).hasMessageContaining("kind \"disk\"");
+        for (String name : List.of("../up", "Mine", "local")) {
+            assertThatThrownBy(() -> run(new PluginNew(), "volume", name))
+                    .hasMessageContaining("name \"" + name + "\"");
+        }
     }
 
     @Test

@@ -44,7 +44,8 @@ public final class FakePlugins implements Plugins, SwarmBundles {
     @Override
     public SwarmPlugin get(String reference) {
         return all.stream()
-                .filter(plugin -> plugin.getName().equals(reference))
+                .filter(plugin ->
+                        plugin.getName().equals(reference) || plugin.getId().equals(reference))
                 .findFirst()
                 .orElseThrow(() -> SkepException.state("NOT_FOUND", "no such plugin: " + reference, ""));
     }

@@ -80,6 +80,7 @@ public final class VolumeMoveOperations implements ControlMethods {
                 .build();
         List<Volume> group = use.movingTogether(volume, source.getNodeId());
         for (Volume member : group) {
+            VolumeMoveValidator.requireTracked(member);
             VolumeLease.requireIdle(member);
             use.tasks(member).stream()
                     .filter(VolumeUse::isActive)

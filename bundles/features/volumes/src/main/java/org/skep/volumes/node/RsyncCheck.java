@@ -36,7 +36,8 @@ public final class RsyncCheck implements HostCheck {
         return store.findStore().map(Store::view).stream()
                 .filter(view -> view.nodes().size() > 1)
                 .flatMap(view -> view.volumes().all().stream())
-                .anyMatch(volume -> !VolumeLocations.current(volume).isEmpty());
+                .anyMatch(volume -> VolumeLocations.isTracked(volume)
+                        && !VolumeLocations.current(volume).isEmpty());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package org.skep.api.node;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -28,6 +30,11 @@ public interface SwarmBundles {
      */
     void bring(String digest, byte[] jar) throws InterruptedException;
 
+    /** Like {@link #bring(String, byte[])}, with a time limit for the start of the bundle's components. */
+    default void bring(String digest, byte[] jar, Duration startTimeout) throws InterruptedException {
+        bring(digest, jar);
+    }
+
     /**
      * Uninstalls a bundle.
      *
@@ -43,6 +50,26 @@ public interface SwarmBundles {
      *
      * @param digest the digest of the bundle's jar; empty if the installation did not complete
      * @param trouble the error message that explains why the bundle is not active; empty if the bundle is active
+     * @param waiting one line for each component that waits for a service, or for a role that this node does not have
+     * @param drivers the drivers that the bundle declares
      */
-    record State(String digest, String trouble) {}
+    record State(String digest, String trouble, List<String> waiting, Drivers drivers) {
+
+        public State {
+            waiting = List.copyOf(waiting);
+        }
+
+        public State(String digest, String trouble) {
+            this(digest, trouble, List.of(), new Drivers(List.of(), List.of()));
+        }
+    }
+
+    /** The names of a bundle's drivers. */
+    record Drivers(List<String> volume, List<String> network) {
+
+        public Drivers {
+            volume = List.copyOf(volume);
+            network = List.copyOf(network);
+        }
+    }
 }

@@ -12,6 +12,13 @@ import java.util.Optional;
 public interface VolumeDriver {
 
     /**
+     * An optional service property: {@code true} if a volume's data is only on the node that mounted the volume. The
+     * swarm then records that node, and keeps the volume's tasks with the data. Skep does not move or back up such
+     * data.
+     */
+    String LOCAL_DATA = "skep.data.local";
+
+    /**
      * Validates the options before a volume is created. Must not access the network or the disk.
      *
      * @throws org.skep.api.SkepException if an option is missing or invalid; the message should name the option and the

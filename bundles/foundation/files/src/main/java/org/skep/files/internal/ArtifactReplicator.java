@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.protocol.Node;
+import org.skep.protocol.PluginVersions;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.upgrade.Release;
 import org.skep.store.Change;
@@ -74,7 +75,8 @@ final class ArtifactReplicator implements Reconciler {
     static Map<FileReference, String> referencedFiles(View view) {
         Map<FileReference, String> referenced = new LinkedHashMap<>();
         view.cluster().ifPresent(cluster -> {
-            cluster.getPluginsList().forEach(plugin -> referenced.put(plugin.getFile(), "plug-in " + plugin.getName()));
+            cluster.getPluginsList().forEach(plugin -> PluginVersions.retained(plugin)
+                    .forEach(version -> referenced.put(version.getFile(), "plug-in " + plugin.getName())));
             Stream.of(cluster.getUpgrade().getTo(), cluster.getUpgrade().getFrom())
                     .filter(Release::hasArchive)
                     .forEach(release -> referenced.put(release.getArchive(), "release " + release.getVersion()));

@@ -11,6 +11,7 @@ import org.skep.protocol.JobRun;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.PluginVersions;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.Times;
@@ -70,6 +71,11 @@ public record RestoredClusterState(NodeRecord self, String hostname, Backup back
         // Drop any upgrade in progress, because the backup does not contain the upgrade's files.
         objects.add(backup.cluster().toBuilder()
                 .clearUpgrade()
+                // The backup also contains only the current jar of each plug-in.
+                .clearPlugins()
+                .addAllPlugins(backup.cluster().getPluginsList().stream()
+                        .map(PluginVersions::withoutHistory)
+                        .toList())
                 // The restored retention must not delete the backups that the swarm has saved since.
                 .addSnapshotHolds(SnapshotHold.newBuilder().setStart(Times.timestamp(backup.madeAt())))
                 .build());

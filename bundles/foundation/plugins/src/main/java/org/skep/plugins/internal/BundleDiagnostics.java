@@ -3,6 +3,10 @@ package org.skep.plugins.internal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.wiring.BundleRevision;
@@ -20,10 +24,14 @@ import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
 @Component(service = BundleDiagnostics.class)
 public final class BundleDiagnostics {
 
+    private static final String CAUSED_BY = "Caused by: ";
     private static final String CONDITION = "org.osgi.service.condition.Condition";
 
     private final ServiceComponentRuntime components;
     private final BundleRequirements requirements;
+
+    /** The IDs of the bundles whose start has not returned. The framework reports such a bundle as active. */
+    private final Set<Long> starting = ConcurrentHashMap.newKeySet();
 
     @Activate
     public BundleDiagnostics(BundleContext context, @Reference ServiceComponentRuntime components) {
@@ -36,6 +44,39 @@ public final class BundleDiagnostics {
         return diagnose(bundle).stream().filter(BundleDiagnostics::isFault).toList();
     }
 
+    /** Returns the lines of {@link #diagnose} that are not faults. */
+    List<String> waiting(Bundle bundle) {
+        return diagnose(bundle).stream()
+                .filter(line -> !isFault(line) && !line.endsWith(" is disabled"))
+                .toList();
+    }
+
+    /** The component runtime only logs a description that it cannot load. A pattern need not match any description. */
+    Optional<String> findUnloadedComponents(Bundle bundle) {
+        return Optional.ofNullable(bundle.getHeaders("").get("Service-Component"))
+                .filter(header -> !header.isBlank() && !header.contains("*"))
+                .filter(header -> components.getComponentDescriptionDTOs(bundle).isEmpty())
+                .map(header -> "none of its components can be loaded; see the skepd log");
+    }
+
+    boolean hasFailedComponent(Bundle bundle) {
+        return components.getComponentDescriptionDTOs(bundle).stream()
+                .flatMap(component -> components.getComponentConfigurationDTOs(component).stream())
+                .anyMatch(configuration -> configuration.state == ComponentConfigurationDTO.FAILED_ACTIVATION);
+    }
+
+    BundleDrivers drivers(Bundle bundle) {
+        return new BundleDrivers(bundle, components.getComponentDescriptionDTOs(bundle));
+    }
+
+    void setStarting(Bundle bundle, boolean value) {
+        if (value) {
+            starting.add(bundle.getBundleId());
+        } else {
+            starting.remove(bundle.getBundleId());
+        }
+    }
+
     static boolean isFault(String line) {
         return !line.matches("\\S+ is (waiting for .*|disabled)");
     }
@@ -44,6 +85,9 @@ public final class BundleDiagnostics {
     List<String> diagnose(Bundle bundle) {
         List<String> lines = new ArrayList<>();
         String state = BundleStates.of(bundle);
+        if (starting.contains(bundle.getBundleId())) {
+            return List.of(bundle.getSymbolicName() + " is still starting");
+        }
         if (bundle.getState() == Bundle.INSTALLED) {
             List<String> missing = requirements.missing(bundle);
             lines.add(bundle.getSymbolicName() + " is not resolved: "
@@ -82,7 +126,7 @@ public final class BundleDiagnostics {
             case ComponentConfigurationDTO.UNSATISFIED_CONFIGURATION -> "is waiting for its configuration";
             case ComponentConfigurationDTO.UNSATISFIED_REFERENCE ->
                 "is waiting for " + missing(component, configuration);
-            case ComponentConfigurationDTO.FAILED_ACTIVATION -> "failed to start: " + firstLine(configuration.failure);
+            case ComponentConfigurationDTO.FAILED_ACTIVATION -> "failed to start: " + cause(configuration.failure);
             default -> "";
         };
     }
@@ -113,7 +157,17 @@ public final class BundleDiagnostics {
         return (bundle.adapt(BundleRevision.class).getTypes() & BundleRevision.TYPE_FRAGMENT) != 0;
     }
 
-    private static String firstLine(String failure) {
-        return failure == null ? "" : failure.lines().findFirst().orElse("");
+    /** Returns the first exception of a stack trace that is not a wrapper of the JVM. */
+    private static String cause(String failure) {
+        List<String> lines = failure == null ? List.of() : failure.lines().toList();
+        return Stream.concat(
+                        lines.stream().limit(1),
+                        lines.stream()
+                                .filter(line -> line.startsWith(CAUSED_BY))
+                                .map(line -> line.substring(CAUSED_BY.length())))
+                .filter(line -> !line.matches(
+                        "java\\.lang\\.(reflect\\.InvocationTargetException|ExceptionInInitializerError)"))
+                .findFirst()
+                .orElse("see the skepd log");
     }
 }

@@ -1,20 +1,27 @@
 package org.skep.plugins.internal;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.hooks.service.EventListenerHook;
+import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
+import org.skep.plugins.Plugins;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +35,16 @@ public final class BundleInstaller {
     private static final Logger LOG = LoggerFactory.getLogger(BundleInstaller.class);
     private static final long REFRESH_TIMEOUT_SECONDS = 60;
 
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration FRAMEWORK_START_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration FRAMEWORK_POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
+
+    /** The stop of a version that is blocked in its start would only wait for the blocked constructor. */
+    private static final Duration BLOCKED_STOP_TIMEOUT = Duration.ofMillis(500);
+
+    private final BundleTasks tasks = new BundleTasks();
     private final BundleContext context;
     private final FrameworkWiring wiring;
     private final BundleDiagnostics diagnostics;
@@ -53,20 +70,24 @@ public final class BundleInstaller {
         return dryRun(file, Optional.empty(), candidate -> List.of("install " + file + ": nothing else restarts"));
     }
 
-    /** Installs and starts the bundle. If the start fails, uninstalls the bundle again. */
-    synchronized List<String> install(BundleFile file, String location) {
+    /** Installs and starts the bundle. If the bundle or one of its components fails, uninstalls the bundle again. */
+    synchronized List<String> install(BundleFile file, String location, Duration timeout) throws InterruptedException {
+        awaitFrameworkStart();
+        Bundle bundle;
         try {
-            Bundle bundle = context.installBundle(location, file.stream());
-            try {
-                bundle.start(Bundle.START_ACTIVATION_POLICY);
-            } catch (BundleException e) {
-                bundle.uninstall();
-                throw failure(file + " failed to start", e);
-            }
-            return report("installed", bundle);
+            bundle = context.installBundle(location, file.stream());
         } catch (BundleException e) {
             throw failure(file + " cannot be installed", e);
         }
+        try {
+            startComponents(bundle, Set.of(), timeout);
+        } catch (SkepException e) {
+            throw undo(bundle, e, () -> {
+                stopFailed(bundle, e);
+                stopAndUninstall(bundle);
+            });
+        }
+        return report("installed", bundle);
     }
 
     /** Checks that the new version can be resolved, and returns the update plan with its effect on other bundles. */
@@ -93,34 +114,198 @@ public final class BundleInstaller {
         });
     }
 
-    /** Updates a bundle. Rolls back if the new version fails to start. */
-    synchronized List<String> update(Bundle bundle, BundleFile file, PreviousVersion previous)
+    /** Updates a bundle. Rolls back if the new version or one of its components fails or blocks. */
+    synchronized List<String> update(Bundle bundle, BundleFile file, PreviousVersion previous, Duration timeout)
             throws InterruptedException {
-        boolean restartsInstaller = restartsInstaller(bundle);
-        boolean wasRunning = bundle.getState() == Bundle.ACTIVE || bundle.getState() == Bundle.STARTING;
+        awaitFrameworkStart();
+        if (restartsInstaller(bundle)) {
+            return updateOwnDependency(bundle, file, previous);
+        }
+        // A bundle that an admin has stopped stays stopped.
+        boolean start = bundle.adapt(BundleStartLevel.class).isPersistentlyStarted();
+        Set<String> drivers = diagnostics.drivers(bundle).registered();
+        try {
+            replace(bundle, file + " cannot be installed", () -> bundle.update(file.stream()));
+            if (start) {
+                startComponents(bundle, drivers, timeout);
+            }
+        } catch (SkepException e) {
+            throw undo(bundle, e, () -> {
+                previous.restoreFile();
+                stopFailed(bundle, e);
+                boolean blocked = e.code().equals(BundleTasks.TIMED_OUT) && tasks.isBlocked(file.name());
+                Bundle restored = blocked ? reinstall(bundle, file, previous) : bundle;
+                replace(restored, "the previous version cannot be restored", () -> previous.restore(restored));
+                if (start) {
+                    // The previous version must not fail because a user has chosen a short timeout.
+                    startComponents(restored, Set.of(), Collections.max(List.of(timeout, Plugins.START_TIMEOUT)));
+                }
+            });
+        }
+        return report("updated", bundle);
+    }
+
+    /** While the daemon starts, the framework only queues the start of a bundle, so the result could not be checked. */
+    private void awaitFrameworkStart() throws InterruptedException {
+        long start = System.nanoTime();
+        while (context.getBundle(0).getState() == Bundle.STARTING
+                && System.nanoTime() - start < FRAMEWORK_START_TIMEOUT.toNanos()) {
+            Thread.sleep(FRAMEWORK_POLL_INTERVAL.toMillis());
+        }
+    }
+
+    /** Leaves the bundle stopped, because a refresh would start the bundle on the framework's thread, without a timeout. */
+    private void replace(Bundle bundle, String failure, BundleTasks.Step replacement) {
+        stopTemporarily(bundle, STOP_TIMEOUT);
+        tasks.run(
+                bundle.getSymbolicName(),
+                failure,
+                Duration.ofSeconds(2 * REFRESH_TIMEOUT_SECONDS),
+                GRACE_PERIOD,
+                () -> {
+                    replacement.run();
+                    refresh(bundle, false);
+                });
+    }
+
+    /**
+     * Installs a stopped bundle again, with a new ID. While a start is blocked, the component runtime keeps the names of
+     * the components reserved for the old ID.
+     */
+    private Bundle reinstall(Bundle bundle, BundleFile file, PreviousVersion previous) {
+        String location = bundle.getLocation();
+        int startLevel = bundle.adapt(BundleStartLevel.class).getStartLevel();
+        replace(bundle, file + " cannot be uninstalled", bundle::uninstall);
+        if (previous == PreviousVersion.UNAVAILABLE) {
+            throw SkepException.state("BUNDLE_REFUSED", "the previous version is no longer available", "");
+        }
+        try {
+            Bundle installed = context.installBundle(location, file.stream());
+            installed.adapt(BundleStartLevel.class).setStartLevel(startLevel);
+            return installed;
+        } catch (BundleException e) {
+            throw failure("the previous version cannot be restored", e);
+        }
+    }
+
+    private void stopAndUninstall(Bundle bundle) {
+        stopTemporarily(bundle, STOP_TIMEOUT);
+        try {
+            bundle.uninstall();
+        } catch (BundleException e) {
+            throw failure(name(bundle) + " cannot be uninstalled", e);
+        }
+    }
+
+    private void stopFailed(Bundle bundle, SkepException failure) {
+        stopTemporarily(bundle, failure.code().equals(BundleTasks.TIMED_OUT) ? BLOCKED_STOP_TIMEOUT : STOP_TIMEOUT);
+    }
+
+    /** A bundle that throws an exception, or that stops only after an interrupt, must still be replaceable. */
+    private void stopTemporarily(Bundle bundle, Duration timeout) {
+        if (BundleStates.isStopped(bundle)) {
+            return;
+        }
+        try {
+            tasks.run(
+                    bundle.getSymbolicName(),
+                    name(bundle) + " failed to stop",
+                    timeout,
+                    STOP_TIMEOUT,
+                    () -> bundle.stop(Bundle.STOP_TRANSIENT));
+        } catch (SkepException e) {
+            if (!BundleStates.isStopped(bundle)) {
+                throw e;
+            }
+            LOG.warn("{}; continuing", e.getMessage());
+        }
+    }
+
+    /** The components cannot be checked, because the update also stops this installer. */
+    private List<String> updateOwnDependency(Bundle bundle, BundleFile file, PreviousVersion previous)
+            throws InterruptedException {
         try {
             bundle.update(file.stream());
         } catch (BundleException e) {
-            rollBack(bundle, previous, wasRunning);
-            refresh(bundle, restartsInstaller);
-            throw failure(file + " failed to start", e);
+            throw undo(
+                    bundle,
+                    failure(file + " failed to start", e),
+                    () -> tasks.run(
+                            file.name(),
+                            "the previous version cannot be restored",
+                            Plugins.START_TIMEOUT,
+                            GRACE_PERIOD,
+                            () -> {
+                                previous.restoreFile();
+                                previous.restore(bundle);
+                                bundle.start(Bundle.START_ACTIVATION_POLICY);
+                            }));
+        } finally {
+            refresh(bundle, true);
         }
-        refresh(bundle, restartsInstaller);
-        return restartsInstaller ? List.of("updated " + file) : report("updated", bundle);
+        return List.of("updated " + file);
     }
 
-    private static void rollBack(Bundle bundle, PreviousVersion previous, boolean wasRunning) {
+    /**
+     * Starts the bundle, and activates each component that this node can run.
+     *
+     * @param drivers the drivers that the previous version had registered
+     */
+    private void startComponents(Bundle bundle, Set<String> drivers, Duration timeout) {
+        String failure = name(bundle) + " failed to start";
+        ServiceActivator activator = new ServiceActivator(bundle, diagnostics);
+        // Skep's own components rely on late activation to avoid cycles.
+        boolean plugin = PluginFiles.isPlugin(bundle.getLocation()) || DeployDirectory.isDeployed(bundle.getLocation());
+        Optional<ServiceRegistration<?>> hook = plugin
+                ? Optional.of(context.registerService(EventListenerHook.class, activator, null))
+                : Optional.empty();
+        diagnostics.setStarting(bundle, true);
         try {
-            previous.restore(bundle);
-            if (wasRunning) {
+            tasks.run(bundle.getSymbolicName(), failure, timeout, GRACE_PERIOD, () -> {
                 bundle.start(Bundle.START_ACTIVATION_POLICY);
-            }
-        } catch (BundleException e) {
-            SkepException reason = failure(bundle.getSymbolicName() + " is no longer running", e);
-            LOG.warn("{}; install a version that starts", reason.getMessage());
-        } catch (SkepException e) {
-            LOG.warn("{} is no longer running: {}", bundle.getSymbolicName(), e.line());
+                activator.finish();
+            });
+        } finally {
+            activator.abandon();
+            diagnostics.setStarting(bundle, false);
+            hook.ifPresent(ServiceRegistration::unregister);
         }
+        List<String> faults = diagnostics.faults(bundle);
+        BundleDrivers declared = diagnostics.drivers(bundle);
+        Optional<String> problem = Stream.concat(faults.stream(), activator.problems().stream())
+                .findFirst()
+                .or(() -> diagnostics.findUnloadedComponents(bundle))
+                .or(declared::findUnnamed)
+                .or(() -> declared.findLost(drivers)
+                        .map(driver -> "the " + driver + " is not available: "
+                                + String.join("; ", diagnostics.diagnose(bundle))));
+        if (problem.isPresent()) {
+            throw SkepException.external(
+                    "BUNDLE_REFUSED", failure + ": " + problem.get().replace(" failed to start: ", ": "), "", null);
+        }
+    }
+
+    /** Runs the step that undoes a failed change. Returns the failure, or a new failure if the step fails too. */
+    private SkepException undo(Bundle bundle, SkepException failure, Runnable step) {
+        try {
+            step.run();
+            return failure;
+        } catch (SkepException e) {
+            String hint = bundle.getState() == Bundle.STARTING || bundle.getState() == Bundle.STOPPING
+                    ? "restart skepd on that node"
+                    : "install a version that starts";
+            return new SkepException(
+                    failure.kind(),
+                    failure.code(),
+                    failure.getMessage() + "; the change was not undone: " + e.getMessage(),
+                    hint,
+                    failure);
+        }
+    }
+
+    /** Returns whether a thread is still blocked in the code of some version of the bundle. */
+    boolean isBlocked(String name) {
+        return tasks.isBlocked(name);
     }
 
     List<String> planStop(Bundle bundle) {
@@ -147,11 +332,7 @@ public final class BundleInstaller {
     synchronized List<String> uninstall(Bundle bundle) throws InterruptedException {
         String name = name(bundle);
         boolean restartsInstaller = restartsInstaller(bundle);
-        try {
-            bundle.uninstall();
-        } catch (BundleException e) {
-            throw failure(name + " cannot be uninstalled", e);
-        }
+        stopAndUninstall(bundle);
         refresh(bundle, restartsInstaller);
         return List.of("uninstalled " + name);
     }
@@ -262,7 +443,7 @@ public final class BundleInstaller {
         return bundle.getSymbolicName() + " " + bundle.getVersion();
     }
 
-    private static SkepException failure(String message, BundleException e) {
+    static SkepException failure(String message, Throwable e) {
         Throwable cause = e.getCause() == null ? e : e.getCause();
         String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
         return SkepException.external("BUNDLE_REFUSED", message + ": " + reason, "", e);

@@ -17,4 +17,12 @@ final class BundleStates {
             default -> "uninstalled";
         };
     }
+
+    static boolean isRunning(Bundle bundle) {
+        return bundle.getState() == Bundle.ACTIVE || bundle.getState() == Bundle.STARTING;
+    }
+
+    static boolean isStopped(Bundle bundle) {
+        return bundle.getState() == Bundle.INSTALLED || bundle.getState() == Bundle.RESOLVED;
+    }
 }

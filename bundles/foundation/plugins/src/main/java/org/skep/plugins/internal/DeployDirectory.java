@@ -25,6 +25,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.node.NodeConfig;
+import org.skep.plugins.Plugins;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -186,8 +187,8 @@ public final class DeployDirectory {
         List<String> plan = existing == null ? installer.planInstall(file) : installer.planUpdate(existing, file);
         LOG.info("deploy/{}: {}", name, String.join("; ", plan));
         List<String> report = existing == null
-                ? installer.install(file, LOCATION_PREFIX + name)
-                : installer.update(existing, file, PreviousVersion.UNAVAILABLE);
+                ? installer.install(file, LOCATION_PREFIX + name, Plugins.START_TIMEOUT)
+                : installer.update(existing, file, PreviousVersion.UNAVAILABLE, Plugins.START_TIMEOUT);
         LOG.info("deploy/{}: {}", name, String.join("; ", report));
     }
 

@@ -1,5 +1,6 @@
 package org.skep.plugins.internal;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.node.SwarmBundles.Drivers;
 import org.skep.plugins.BundleInfo;
 import org.skep.plugins.BundleInfo.Origin;
 import org.skep.plugins.Change;
@@ -57,14 +59,14 @@ public final class LocalPlugins implements Plugins {
     }
 
     @Override
-    public Change install(String file, byte[] jar) {
+    public Change install(String file, byte[] jar, Duration timeout) {
         BundleFile bundle = BundleFile.of(file, jar);
         return new PlannedChange(installer.planInstall(bundle), () -> {
             files.delete(bundle.name());
             files.save(bundle);
             try {
-                return installer.install(bundle, PluginFiles.location(bundle.name()));
-            } catch (SkepException e) {
+                return installer.install(bundle, PluginFiles.location(bundle.name()), timeout);
+            } catch (SkepException | InterruptedException e) {
                 files.delete(bundle.name());
                 throw e;
             }
@@ -72,7 +74,7 @@ public final class LocalPlugins implements Plugins {
     }
 
     @Override
-    public Change update(String idOrName, String file, byte[] jar) {
+    public Change update(String idOrName, String file, byte[] jar, Duration timeout) {
         Bundle bundle = find(idOrName);
         BundleFile replacement = BundleFile.of(file, jar);
         Origin origin = origin(bundle);
@@ -87,10 +89,15 @@ public final class LocalPlugins implements Plugins {
             if (origin == Origin.SKEP) {
                 // The bundle's location is the original jar in the distribution, so Bundle.update() without a stream
                 // rolls back to that jar.
-                return installer.update(bundle, replacement, Bundle::update);
+                return installer.update(bundle, replacement, Bundle::update, timeout);
             }
-            return installer.update(bundle, replacement, files.save(replacement));
+            return installer.update(bundle, replacement, files.save(replacement), timeout);
         });
+    }
+
+    @Override
+    public Drivers drivers(String idOrName) {
+        return diagnostics.drivers(find(idOrName)).declared();
     }
 
     @Override

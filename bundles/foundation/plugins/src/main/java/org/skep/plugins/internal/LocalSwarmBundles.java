@@ -1,6 +1,8 @@
 package org.skep.plugins.internal;
 
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -13,6 +15,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmBundles;
+import org.skep.plugins.Plugins;
 
 /** Installs swarm plug-ins in the local framework, with the same checks as {@code bundle install}. */
 @Component
@@ -95,43 +98,57 @@ public final class LocalSwarmBundles implements SwarmBundles {
 
     private State state(Bundle bundle) {
         FailedUpdate update = failedUpdates.get(bundle.getSymbolicName());
+        Drivers drivers = diagnostics.drivers(bundle).declared();
         if (update != null) {
             // Report the digest of the failed jar, so that the node does not download that jar again.
-            return new State(update.digest(), update.reason().line());
+            return new State(update.digest(), update.reason().line(), List.of(), drivers);
         }
-        boolean running = bundle.getState() == Bundle.ACTIVE || bundle.getState() == Bundle.STARTING;
         return new State(
-                files.digest(bundle.getSymbolicName()), running ? "" : String.join("; ", diagnostics.diagnose(bundle)));
+                files.digest(bundle.getSymbolicName()),
+                String.join("; ", diagnostics.faults(bundle)),
+                diagnostics.waiting(bundle),
+                drivers);
+    }
+
+    @Override
+    public void bring(String digest, byte[] jar) throws InterruptedException {
+        bring(digest, jar, Plugins.START_TIMEOUT);
     }
 
     /** Installs the plug-in, or updates it if another version is installed. */
     @Override
-    public void bring(String digest, byte[] jar) throws InterruptedException {
+    public void bring(String digest, byte[] jar, Duration startTimeout) throws InterruptedException {
         BundleFile file = BundleFile.of("the jar", jar);
         FailedUpdate previousFailure = failedUpdates.get(file.name());
         if (previousFailure != null
                 && previousFailure.digest().equals(digest)
-                && find(file.name()).isPresent()) {
+                && (find(file.name()).isPresent() || installer.isBlocked(file.name()))) {
             throw previousFailure.reason();
         }
         Optional<Bundle> existing = validate(file);
-        // Record the digest only once the bundle runs, so that an interrupted installation is repeated.
-        files.markAsSwarmPlugin(file.name(), "");
-        PreviousVersion previous = files.save(file);
+        if (existing.filter(BundleStates::isRunning).isPresent()
+                && files.digest(file.name()).equals(digest)) {
+            // The swarm has rolled back an update that this node had already undone.
+            failedUpdates.remove(file.name());
+            return;
+        }
+        PreviousVersion previous = files.saveSwarmPlugin(file);
         if (existing.isPresent()) {
             try {
-                installer.update(existing.get(), file, previous);
+                installer.update(existing.get(), file, previous, startTimeout);
             } catch (SkepException e) {
-                SkepException failure = new SkepException(
-                        e.kind(), e.code(), e.getMessage(), "restart skepd on that node to try again", e);
-                failedUpdates.put(file.name(), new FailedUpdate(digest, failure));
-                throw failure;
+                failedUpdates.put(file.name(), new FailedUpdate(digest, e));
+                throw e;
             }
         } else {
             try {
-                installer.install(file, PluginFiles.location(file.name()));
+                installer.install(file, PluginFiles.location(file.name()), startTimeout);
             } catch (SkepException e) {
                 files.delete(file.name());
+                // Each further attempt would block another thread.
+                if (installer.isBlocked(file.name())) {
+                    failedUpdates.put(file.name(), new FailedUpdate(digest, e));
+                }
                 throw e;
             }
         }

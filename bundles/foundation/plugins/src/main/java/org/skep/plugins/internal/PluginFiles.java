@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleException;
 import org.skep.api.SkepException;
 import org.skep.api.file.DurableFile;
 import org.skep.api.file.IoReasons;
@@ -57,17 +59,38 @@ final class PluginFiles {
 
     /** Durably stores the jar, replacing any earlier version. */
     PreviousVersion save(BundleFile bundle) {
-        PreviousVersion previous = capturePrevious(file(bundle.name()));
+        return save(bundle, Optional.empty());
+    }
+
+    /** Stores the jar of a swarm plug-in. The digest is recorded later, so that an interrupted installation is repeated. */
+    PreviousVersion saveSwarmPlugin(BundleFile bundle) {
+        String digest = digest(bundle.name());
+        markAsSwarmPlugin(bundle.name(), "");
+        return save(bundle, Optional.of(digest));
+    }
+
+    private PreviousVersion save(BundleFile bundle, Optional<String> previousDigest) {
+        PreviousVersion previous = capturePrevious(file(bundle.name()), previousDigest);
         write(file(bundle.name()), bundle.jar());
         return previous;
     }
 
-    private PreviousVersion capturePrevious(Path file) {
+    private PreviousVersion capturePrevious(Path file, Optional<String> digest) {
         try {
             byte[] jar = Files.readAllBytes(file);
-            return bundle -> {
-                write(file, jar);
-                bundle.update(new ByteArrayInputStream(jar));
+            return new PreviousVersion() {
+                @Override
+                public void restoreFile() {
+                    write(file, jar);
+                }
+
+                @Override
+                public void restore(Bundle bundle) throws BundleException {
+                    bundle.update(new ByteArrayInputStream(jar));
+                    if (digest.isPresent()) {
+                        markAsSwarmPlugin(bundle.getSymbolicName(), digest.get());
+                    }
+                }
             };
         } catch (IOException e) {
             return PreviousVersion.UNAVAILABLE;

@@ -13,4 +13,7 @@ interface PreviousVersion {
 
     /** Restores the previous version without starting the bundle. */
     void restore(Bundle bundle) throws BundleException;
+
+    /** Restores the stored jar, so that the next start of the daemon has the previous version even if {@link #restore} fails. */
+    default void restoreFile() {}
 }

@@ -42,7 +42,7 @@ class LocalPluginsTest {
 
     @Test
     void plansInstallBeforeApplyingIt() throws Exception {
-        Change change = plugins.install("a.jar", TestJar.of("a", "1.0.0").bytes());
+        Change change = plugins.install("a.jar", TestJar.of("a", "1.0.0").bytes(), Plugins.START_TIMEOUT);
 
         assertThat(change.plan()).containsExactly("install a 1.0.0: nothing else restarts");
         assertThat(framework.bundle("a")).isNull();
@@ -54,6 +54,19 @@ class LocalPluginsTest {
                 .filteredOn(bundle -> bundle.name().equals("a"))
                 .extracting(BundleInfo::origin)
                 .containsExactly(BundleInfo.Origin.INSTALLED);
+    }
+
+    @Test
+    void undoesTheInstallationOfABundleWhoseComponentsAreNotLoaded() {
+        byte[] jar = TestJar.of("a", "1.0.0")
+                .with("Service-Component", "missing.xml")
+                .bytes();
+
+        assertThatThrownBy(() ->
+                        plugins.install("a.jar", jar, Plugins.START_TIMEOUT).apply())
+                .hasMessageContaining("none of its components can be loaded");
+
+        assertThat(framework.bundle("a")).isNull();
     }
 
     @Test
@@ -108,7 +121,8 @@ class LocalPluginsTest {
         Change change = plugins.update(
                 "lib",
                 "lib.jar",
-                TestJar.of("lib", "1.1.0").exporting("p;version=\"1.1.0\"").bytes());
+                TestJar.of("lib", "1.1.0").exporting("p;version=\"1.1.0\"").bytes(),
+                Plugins.START_TIMEOUT);
 
         assertThat(change.plan()).containsExactly("update lib from 1.0.0 to 1.1.0", "these bundles restart: user");
         change.apply();
@@ -124,7 +138,7 @@ class LocalPluginsTest {
         byte[] next =
                 TestJar.of("lib", "2.0.0").exporting("p;version=\"2.0.0\"").bytes();
 
-        assertThatThrownBy(() -> plugins.update("lib", "lib.jar", next))
+        assertThatThrownBy(() -> plugins.update("lib", "lib.jar", next, Plugins.START_TIMEOUT))
                 .isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.line())
                         .isEqualTo(
                                 "lib 2.0.0 no longer provides what other bundles require: user needs package p [1.0.0,2.0.0)"
@@ -135,10 +149,10 @@ class LocalPluginsTest {
     @Test
     void rollsBackUpdateThatFailsToStart() throws Exception {
         byte[] first = TestJar.of("a", "1.0.0").exporting("p").bytes();
-        plugins.install("a.jar", first).apply();
+        plugins.install("a.jar", first, Plugins.START_TIMEOUT).apply();
         install(TestJar.of("user", "1.0.0").importing("p"));
         TestJar next = TestJar.of("a", "2.0.0").exporting("p").with("Bundle-Activator", "p.Missing");
-        Change change = plugins.update("a", "a.jar", next.bytes());
+        Change change = plugins.update("a", "a.jar", next.bytes(), Plugins.START_TIMEOUT);
 
         assertThatThrownBy(change::apply).hasMessageStartingWith("a 2.0.0 failed to start: ");
         assertRuns("a", "1.0.0");
@@ -200,11 +214,11 @@ class LocalPluginsTest {
     }
 
     private void install(TestJar jar) throws InterruptedException {
-        plugins.install("x.jar", jar.bytes()).apply();
+        plugins.install("x.jar", jar.bytes(), Plugins.START_TIMEOUT).apply();
     }
 
     private void assertRefused(String line, String file, byte[] content) {
-        assertThatThrownBy(() -> plugins.install(file, content))
+        assertThatThrownBy(() -> plugins.install(file, content, Plugins.START_TIMEOUT))
                 .isInstanceOfSatisfying(
                         SkepException.class, e -> assertThat(e.line()).isEqualTo(line));
     }

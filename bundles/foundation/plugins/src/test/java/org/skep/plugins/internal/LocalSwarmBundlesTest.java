@@ -2,7 +2,7 @@ package org.skep.plugins.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.nio.file.Path;
 import java.util.Map;
@@ -10,10 +10,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.BundleContext;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
 import org.skep.api.node.SwarmBundles.State;
 import org.skep.plugins.BundleInfo;
+import org.skep.plugins.Plugins;
 
 /** Tests swarm plug-ins next to locally installed bundles. */
 class LocalSwarmBundlesTest {
@@ -85,27 +87,39 @@ class LocalSwarmBundlesTest {
                 .isEqualTo(before);
 
         bundles.bring("other", TestJar.of("b", "1.0.0").bytes());
-        assertThat(bundles.present().get("a")).as("the failure is cleared").isEqualTo(new State("", ""));
+        assertThat(bundles.present().get("a")).as("the failure is cleared").isEqualTo(new State("one", ""));
     }
 
     @Test
-    void failedUpdateHintsAtRestart() throws Exception {
+    void returnToTheRestoredVersionRestartsNothingAndAllowsAnotherAttempt() throws Exception {
         bundles.bring("one", jar("1.0.0"));
         byte[] next =
                 TestJar.of("a", "2.0.0").with("Bundle-Activator", "p.Missing").bytes();
-        for (int attempt = 0; attempt < 2; attempt++) {
-            assertThatThrownBy(() -> bundles.bring("two", next))
-                    .asInstanceOf(type(SkepException.class))
-                    .extracting(SkepException::hint)
-                    .isEqualTo("restart skepd on that node to try again");
-        }
+        Throwable first = catchThrowable(() -> bundles.bring("two", next));
+        BundleContext running = framework.bundle("a").getBundleContext();
+
+        bundles.bring("one", jar("1.0.0"));
+
+        assertThat(bundles.present()).isEqualTo(Map.of("a", new State("one", "")));
+        assertThat(framework.bundle("a").getBundleContext()).isSameAs(running);
+        assertThatThrownBy(() -> bundles.bring("two", next))
+                .isInstanceOf(SkepException.class)
+                .isNotSameAs(first);
+    }
+
+    @Test
+    void retriesFailedUpdateIfNoVersionIsInstalled() throws Exception {
+        bundles.bring("one", jar("1.0.0"));
+        byte[] next =
+                TestJar.of("a", "2.0.0").with("Bundle-Activator", "p.Missing").bytes();
+        Throwable first = catchThrowable(() -> bundles.bring("two", next));
+        assertThatThrownBy(() -> bundles.bring("two", next)).isSameAs(first);
 
         framework.bundle("a").uninstall();
+
         assertThatThrownBy(() -> bundles.bring("two", next))
-                .as("the installation is retried, because no version is running")
-                .asInstanceOf(type(SkepException.class))
-                .extracting(SkepException::hint)
-                .isEqualTo("");
+                .isInstanceOf(SkepException.class)
+                .isNotSameAs(first);
     }
 
     @Test
@@ -117,7 +131,7 @@ class LocalSwarmBundlesTest {
                 .extracting(BundleInfo::origin)
                 .containsExactly(BundleInfo.Origin.SWARM);
         assertThatThrownBy(() -> plugins.uninstall("a")).hasMessageContaining("a is a swarm plug-in");
-        assertThatThrownBy(() -> plugins.update("a", "a.jar", jar("2.0.0")))
+        assertThatThrownBy(() -> plugins.update("a", "a.jar", jar("2.0.0"), Plugins.START_TIMEOUT))
                 .hasMessageContaining("a is a swarm plug-in");
 
         plugins.stop("a").apply();
@@ -126,7 +140,7 @@ class LocalSwarmBundlesTest {
 
     @Test
     void keepsLocallyInstalledBundle() throws Exception {
-        plugins.install("a.jar", jar("1.0.0")).apply();
+        plugins.install("a.jar", jar("1.0.0"), Plugins.START_TIMEOUT).apply();
 
         assertThat(bundles.present()).isEmpty();
         assertThatThrownBy(() -> bundles.bring("one", jar("2.0.0")))

@@ -28,7 +28,7 @@ public record DrainRules(View view) {
         List<Volume> needed = neededVolumes(task, nodeId);
         return !needed.isEmpty()
                 && !spec(nodeId).getKeepVolumes()
-                && needed.stream().noneMatch(volume -> volume.getSpec().getRelocate() == RelocatePolicy.WAIT);
+                && needed.stream().noneMatch(volume -> VolumeLocations.policy(volume) == RelocatePolicy.WAIT);
     }
 
     /** Returns whether the drain of the task's node leaves the task alone. */

@@ -111,7 +111,7 @@ public final class ManagerDriverRegistry {
                 String driverList = drivers.isEmpty()
                         ? "no drivers are installed"
                         : "available drivers: " + String.join(", ", drivers.keySet());
-                throw noDriver(kind, name, driverList + "; add a driver with \"bundle install\"");
+                throw noDriver(kind, name, driverList + "; add a driver with \"plugin install\"");
             }
             return driver;
         }

@@ -17,6 +17,7 @@ import org.skep.protocol.AssignmentsMessage;
 import org.skep.protocol.AssignmentsMessage.Type;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Config;
+import org.skep.protocol.PluginVersions;
 import org.skep.protocol.Secret;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -116,8 +117,10 @@ public final class AssignmentSet {
         return !plugins(view).equals(plugins);
     }
 
-    private static List<SwarmPlugin> plugins(View view) {
-        return view.cluster().map(Cluster::getPluginsList).orElse(List.of());
+    private List<SwarmPlugin> plugins(View view) {
+        return view.cluster().map(Cluster::getPluginsList).orElse(List.of()).stream()
+                .map(plugin -> PluginVersions.assignedTo(plugin, nodeId))
+                .toList();
     }
 
     private NextVersion nextVersion(View view) {

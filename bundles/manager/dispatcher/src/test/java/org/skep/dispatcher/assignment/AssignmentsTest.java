@@ -27,6 +27,7 @@ import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.plugin.PluginUpdateStatus;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.protocol.upgrade.Upgrade;
 import org.skep.store.Kind;
@@ -92,6 +93,26 @@ class AssignmentsTest extends LocalSessionFixture {
         create("t1", "n1", task -> task);
         assertThat(worker.assignments).hasSize(3);
         assertThat(worker.lastAssignments().hasPlugins()).isFalse();
+    }
+
+    @Test
+    void sendsTheNewVersionOfAPluginOnlyToTheTrialNode() {
+        List<FakeWorker> workers = List.of(worker("n1"), worker("n2"));
+        SwarmPlugin.Builder plugin = SwarmPlugin.newBuilder().setId("p1").setVersion("1");
+        plugin.getUpdateBuilder()
+                .setState(PluginUpdateStatus.State.TRIAL)
+                .setTrialNodeId("n2")
+                .getTargetBuilder()
+                .setVersion("2");
+
+        store.write(tx -> tx.update(
+                tx.cluster().orElseThrow().toBuilder().addPlugins(plugin).build()));
+        loops.settle();
+
+        assertThat(workers)
+                .extracting(worker ->
+                        worker.lastAssignments().getPlugins().getPlugins(0).getVersion())
+                .containsExactly("1", "2");
     }
 
     @Test

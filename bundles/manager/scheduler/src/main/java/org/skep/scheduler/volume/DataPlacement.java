@@ -190,7 +190,7 @@ public final class DataPlacement {
     }
 
     private static boolean isFromEarlierVersion(Volume volume) {
-        return volume.getSpec().getRelocate() == RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED;
+        return VolumeLocations.policy(volume) == RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED;
     }
 
     private List<Volume> singleSlotVolumesWithData(Task task) {
@@ -347,8 +347,10 @@ public final class DataPlacement {
         String failure = DrainRules.hasFailed(volume)
                 ? "; the move failed: " + volume.getMove().getError()
                 : "";
-        return where + ", which " + obstacle + failure + "; to move the data, run \"volume move " + name
-                + " --to NODE\"; " + advice.startEmpty();
+        String move = VolumeLocations.isTracked(volume)
+                ? "to move the data, run \"volume move " + name + " --to NODE\"; "
+                : "";
+        return where + ", which " + obstacle + failure + "; " + move + advice.startEmpty();
     }
 
     /** Returns the names of the volumes that the assigned task's node must not replace with empty volumes. */

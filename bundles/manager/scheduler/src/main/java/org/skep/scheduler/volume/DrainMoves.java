@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -132,7 +133,10 @@ public final class DrainMoves {
                 .setFromNodeId(source.getId())
                 .setDrain(true)
                 .setError(last.getError());
-        Optional<String> obstacle = findVersionObstacle(source, view);
+        Optional<String> obstacle = findVersionObstacle(source, view).or(() -> group.stream()
+                .filter(VolumeLocations::hasDriverData)
+                .findFirst()
+                .map(volume -> "a task also needs volume " + Names.of(volume) + ", whose data Skep cannot move"));
         Optional<NodeInfo> destination =
                 obstacle.isEmpty() ? chooseDestination(group, tasks, last.getToNodeId(), view) : Optional.empty();
         if (destination.isPresent()) {

@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import org.skep.api.runtime.ContainerLabels;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Node;
@@ -61,6 +62,11 @@ public final class VolumeRecorder {
         }
     }
 
+    /** Handles the running tasks of a node on which a driver has begun to declare local data. */
+    public void localDataDeclared(String nodeId) {
+        store.view().tasks().onNode(nodeId).forEach(this::found);
+    }
+
     /** @param before null for a new task */
     public void changed(Task before, Task after) {
         if (after.getSpec().getContainer().getMountsCount() == 0) {
@@ -106,11 +112,25 @@ public final class VolumeRecorder {
                 tx.update(changed);
             }
         } else if (VolumeUse.isTemplate(entry.mount())
-                && VolumeLocations.isTracked(entry.mount().getVolumeOptions().getDriverConfig())
+                && isRecorded(entry.mount().getVolumeOptions().getDriverConfig(), entry.task(), tx)
                 && name.filter(VALID_NAME.asMatchPredicate()).isPresent()
                 && !tx.capacity().isFull()) {
             tx.create(withLocation(use, newVolume(name.get(), entry), entry));
         }
+    }
+
+    /** Older managers would look for a plug-in's data among the volumes of the local driver. */
+    private static boolean isRecorded(Driver driver, Task task, View view) {
+        return VolumeLocations.isTracked(driver)
+                || view.nodes()
+                                .get(task.getNodeId())
+                                .filter(node -> node.getDescription()
+                                        .getLocalDataDriversList()
+                                        .contains(driver.getName()))
+                                .isPresent()
+                        && view.cluster()
+                                .filter(cluster -> cluster.getFeatureLevel() < FeatureLevel.SAFE_PLUGINS)
+                                .isEmpty();
     }
 
     private static Volume newVolume(String name, Entry entry) {
@@ -123,14 +143,21 @@ public final class VolumeRecorder {
         if (!stack.isEmpty() && !entry.task().getSpec().getContainer().containsLabels(ContainerLabels.PROJECT)) {
             labels.putIfAbsent(STACK_LABEL, stack);
         }
+        Driver driver = entry.mount().getVolumeOptions().getDriverConfig();
+        boolean tracked = VolumeLocations.isTracked(driver);
         return Volume.newBuilder()
                 .setId(Ids.random())
                 .setSpec(VolumeSpec.newBuilder()
                         .setAnnotations(Annotations.newBuilder().setName(name).putAllLabels(labels))
-                        .setDriver(Driver.newBuilder().setName(VolumeLocations.LOCAL_DRIVER))
+                        .setDriver(
+                                tracked
+                                        ? Driver.newBuilder()
+                                                .setName(VolumeLocations.LOCAL_DRIVER)
+                                                .build()
+                                        : driver)
                         // Only earlier versions started tasks without creating their volumes.
                         .setRelocate(
-                                entry.event() == Event.FOUND_RUNNING
+                                entry.event() == Event.FOUND_RUNNING || !tracked
                                         ? RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED
                                         : RelocatePolicy.COPY))
                 .setSearched(entry.event() != Event.PENDING)
@@ -142,7 +169,7 @@ public final class VolumeRecorder {
         Optional<Node> node = use.view().nodes().get(task.getNodeId());
         if (entry.event() == Event.PENDING
                 || node.isEmpty()
-                || !VolumeLocations.isTracked(volume)
+                || !isRecorded(volume.getSpec().getDriver(), task, use.view())
                 || VolumeLocations.isCurrentOn(volume, task.getNodeId())
                 || hasMovedAwayFrom(task, volume, use.view())) {
             return volume;

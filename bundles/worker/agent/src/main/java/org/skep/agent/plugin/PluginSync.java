@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import org.skep.agent.support.ArtifactFetcher;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
+import org.skep.protocol.PluginVersions;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.protocol.session.WorkerSession;
@@ -34,14 +35,28 @@ record PluginSync(SwarmBundles bundles, WorkerSession session) {
         }
         List<HostPlugin> statuses = new ArrayList<>();
         for (SwarmPlugin plugin : desired) {
-            String problem = install(plugin);
-            statuses.add(HostPlugin.newBuilder()
-                    .setId(plugin.getId())
-                    .setDigest(plugin.getFile().getDigest())
-                    .setProblem(problem.substring(0, Math.min(MAX_PROBLEM_LENGTH, problem.length())))
-                    .build());
+            statuses.add(status(plugin, install(plugin)));
         }
         return statuses;
+    }
+
+    private static HostPlugin status(SwarmPlugin plugin, SwarmBundles.State state) {
+        return HostPlugin.newBuilder()
+                .setId(plugin.getId())
+                .setDigest(plugin.getFile().getDigest())
+                .setProblem(truncate(state.trouble()))
+                .setWaitingComponents(state.waiting().size())
+                .setWaitingReason(state.waiting().stream()
+                        .findFirst()
+                        .map(PluginSync::truncate)
+                        .orElse(""))
+                .addAllVolumeDrivers(state.drivers().volume())
+                .addAllNetworkDrivers(state.drivers().network())
+                .build();
+    }
+
+    private static String truncate(String message) {
+        return message.substring(0, Math.min(MAX_PROBLEM_LENGTH, message.length()));
     }
 
     private void remove(String name) throws InterruptedException {
@@ -53,27 +68,28 @@ record PluginSync(SwarmBundles bundles, WorkerSession session) {
         }
     }
 
-    /**
-     * Installs or updates the plug-in, unless the jar with the desired digest is already installed.
-     *
-     * @return why the plug-in is not active, or an empty string if the plug-in is active
-     */
-    private String install(SwarmPlugin plugin) throws InterruptedException {
+    /** Installs or updates the plug-in, unless the jar with the desired digest is already installed. */
+    private SwarmBundles.State install(SwarmPlugin plugin) throws InterruptedException {
         String digest = plugin.getFile().getDigest();
         try {
             SwarmBundles.State installed = bundles.present().get(plugin.getBundle());
             if (installed == null || !installed.digest().equals(digest)) {
                 // Download the jar from the manager, and install it.
-                bundles.bring(digest, new Download(plugin.getFile(), new ArtifactFetcher(session)).content());
+                bundles.bring(
+                        digest,
+                        new Download(plugin.getFile(), new ArtifactFetcher(session)).content(),
+                        PluginVersions.startTimeout(PluginVersions.current(plugin)));
                 LOG.info("Installed plug-in {} {} from the swarm", plugin.getBundle(), plugin.getVersion());
                 installed = bundles.present().get(plugin.getBundle());
             }
-            return installed == null ? "it was removed during the installation" : installed.trouble();
+            return installed == null
+                    ? new SwarmBundles.State(digest, "it was removed during the installation")
+                    : installed;
         } catch (SkepException e) {
-            return e.line();
+            return new SwarmBundles.State(digest, e.line());
         } catch (RuntimeException | LinkageError e) {
             LOG.error("Cannot install {}", plugin.getBundle(), e);
-            return "its installation failed; see the skepd log on that node";
+            return new SwarmBundles.State(digest, "its installation failed; see the skepd log on that node");
         }
     }
 }

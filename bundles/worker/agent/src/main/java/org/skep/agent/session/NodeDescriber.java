@@ -162,6 +162,7 @@ public final class NodeDescriber {
                 .setFeatureLevel(FeatureLevel.KNOWN)
                 .setNextVersion(upgradeStatus.get())
                 .setBootId(bootId)
+                .addAllLocalDataDrivers(drivers.localDataDriverNames())
                 .addAllLocalImages(localImages)
                 .setHeapBytes(Runtime.getRuntime().maxMemory())
                 .build();

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -32,6 +33,7 @@ public final class DriverRegistry {
             NodeConfig.RuntimeChoice.PROCESS, "process");
 
     private final Map<String, VolumeDriver> volumeDrivers = new TreeMap<>();
+    private final Set<String> localDataDrivers = new TreeSet<>();
     private final Map<String, NetworkDriver> networkDrivers = new TreeMap<>();
     private final Set<String> seenNetworkDrivers = new HashSet<>();
     private final Set<HostNetworking> hostNetworkingProviders = new LinkedHashSet<>();
@@ -53,6 +55,11 @@ public final class DriverRegistry {
     public void addVolumeDriver(VolumeDriver driver, Map<String, Object> properties) {
         synchronized (this) {
             volumeDrivers.put(name(properties), driver);
+            if (String.valueOf(properties.get(VolumeDriver.LOCAL_DATA)).equals("true")) {
+                localDataDrivers.add(name(properties));
+            } else {
+                localDataDrivers.remove(name(properties));
+            }
         }
         notifyListeners();
     }
@@ -154,6 +161,11 @@ public final class DriverRegistry {
 
     public synchronized List<String> volumeDriverNames() {
         return List.copyOf(volumeDrivers.keySet());
+    }
+
+    /** Includes unregistered drivers, because a task's start may be reported while its driver is being updated. */
+    public synchronized List<String> localDataDriverNames() {
+        return List.copyOf(localDataDrivers);
     }
 
     public synchronized List<String> networkDriverNames() {

@@ -1,6 +1,7 @@
 package org.skep.agent.task;
 
 import org.skep.agent.support.DependencyUnavailableException;
+import org.skep.agent.support.InterruptibleWork;
 import org.skep.agent.task.TaskStateMachine.Outcome;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.RuntimeDriver;
@@ -14,7 +15,34 @@ final class DriverErrorMapper {
 
     private static final Logger LOG = LoggerFactory.getLogger(DriverErrorMapper.class);
 
+    private static final String LOG_HINT = "see the skepd log on this node";
+
     private DriverErrorMapper() {}
+
+    /**
+     * Calls a driver, and names the driver if the call throws an unexpected exception. The exception's message goes
+     * only to the log, because the message may contain confidential options.
+     *
+     * @param driver such as {@code volume driver nfs}
+     * @param operation such as {@code mount volume data}
+     */
+    static <T> T call(String driver, String operation, InterruptibleWork.Work<T> call) throws InterruptedException {
+        try {
+            return call.run();
+        } catch (SkepException | DependencyUnavailableException e) {
+            throw e;
+        } catch (RuntimeException | LinkageError e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            LOG.error("{} cannot {}", driver, operation, e);
+            throw SkepException.external(
+                    "DRIVER_FAILED",
+                    driver + " cannot " + operation + ": " + e.getClass().getName(),
+                    LOG_HINT,
+                    e);
+        }
+    }
 
     static Outcome toOutcome(String taskId, Throwable failure) {
         if (failure instanceof DependencyUnavailableException waiting) {
@@ -25,7 +53,8 @@ final class DriverErrorMapper {
             return known.code().equals(RuntimeDriver.UNAVAILABLE) ? new Outcome.Retry(line) : new Outcome.Failed(line);
         }
         LOG.error("a driver failed unexpectedly for task {}", taskId, failure);
-        return new Outcome.Failed("a driver failed unexpectedly; see the skepd log on this node");
+        return new Outcome.Failed(
+                "a driver failed unexpectedly with " + failure.getClass().getName() + "; " + LOG_HINT);
     }
 
     private static String oneLine(String text) {

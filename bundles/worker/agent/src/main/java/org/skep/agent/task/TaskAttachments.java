@@ -110,7 +110,10 @@ public final class TaskAttachments {
                 if (!record.content().containsVolumePaths(mount.getTarget())) {
                     record.update(builder -> builder.putVolumePaths(mount.getTarget(), PENDING));
                 }
-                Path path = driver.mount(volume(task, mount), task.getId());
+                Path path = DriverErrorMapper.call(
+                        "volume driver " + driverName(mount),
+                        "mount volume " + volume(task, mount).name(),
+                        () -> driver.mount(volume(task, mount), task.getId()));
                 volumeOwnership.chownIfNew(path, task);
                 record.update(builder -> builder.putVolumePaths(mount.getTarget(), path.toString()));
             }
@@ -132,7 +135,10 @@ public final class TaskAttachments {
                 if (!record.content().containsNetworkNames(network.getId())) {
                     record.update(builder -> builder.putNetworkNames(network.getId(), PENDING));
                 }
-                String name = driver.ensure(NetworkMapper.toDescription(network));
+                String name = DriverErrorMapper.call(
+                        "network driver " + driverName(network),
+                        "set up network " + network.getSpec().getAnnotations().getName(),
+                        () -> driver.ensure(NetworkMapper.toDescription(network)));
                 record.update(builder -> builder.putNetworkNames(network.getId(), name));
                 if (record.content().getNameServersCount() == 0) {
                     List<String> servers = driver.nameServers(NetworkMapper.toDescription(network));

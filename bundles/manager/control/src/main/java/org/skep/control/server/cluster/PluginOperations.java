@@ -4,7 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -14,16 +14,20 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.ControlMethods;
+import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.support.DynamicReference;
 import org.skep.files.SwarmFiles;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
+import org.skep.protocol.PluginVersions;
 import org.skep.protocol.Times;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.plugin.PluginList;
+import org.skep.protocol.plugin.PluginVersion;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.store.View;
 
@@ -96,10 +100,12 @@ public final class PluginOperations implements ControlMethods {
     public SwarmPlugin create(SwarmPlugin requested) {
         SwarmPlugin plugin = withSafeDescription(requested).toBuilder()
                 .setId(Ids.random())
+                .clearPrevious()
+                .clearUpdate()
                 .setCreatedAt(Times.timestamp(clock.instant()))
                 .setUpdatedAt(Times.timestamp(clock.instant()))
                 .build();
-        return change(plugins -> {
+        return change((view, plugins) -> {
             PluginValidator.check(plugins, plugin.toBuilder().clearId().build());
             plugins.add(plugin);
             return plugin;
@@ -108,22 +114,24 @@ public final class PluginOperations implements ControlMethods {
 
     public SwarmPlugin update(SwarmPlugin requested) {
         SwarmPlugin sanitized = withSafeDescription(requested);
-        return change(plugins -> {
+        String leaderId = store.nodeId();
+        return change((view, plugins) -> {
             PluginValidator.check(plugins, sanitized);
             SwarmPlugin installed = PluginValidator.find(plugins, sanitized.getId());
-            SwarmPlugin changed = installed.toBuilder()
-                    .setVersion(sanitized.getVersion())
-                    .setDescription(sanitized.getDescription())
-                    .setFile(sanitized.getFile())
-                    .setUpdatedAt(Times.timestamp(clock.instant()))
-                    .build();
+            PluginVersion target = PluginVersions.current(sanitized);
+            // An older manager that becomes the leader would not continue the update.
+            SwarmPlugin changed = new FeatureLevelCheck(view).supports(FeatureLevel.SAFE_PLUGINS)
+                    ? new PluginRollout(view.nodes().all(), clock.instant()).start(installed, target, leaderId)
+                    : PluginVersions.with(installed, target).toBuilder()
+                            .setUpdatedAt(Times.timestamp(clock.instant()))
+                            .build();
             plugins.set(plugins.indexOf(installed), changed);
             return changed;
         });
     }
 
     public void remove(String reference) {
-        change(plugins -> plugins.remove(PluginValidator.find(plugins, reference)));
+        change((view, plugins) -> plugins.remove(PluginValidator.find(plugins, reference)));
     }
 
     /**
@@ -137,11 +145,11 @@ public final class PluginOperations implements ControlMethods {
                 .build();
     }
 
-    private <T> T change(Function<List<SwarmPlugin>, T> change) {
+    private <T> T change(BiFunction<View, List<SwarmPlugin>, T> change) {
         return store.update(tx -> {
             Cluster cluster = ClusterOperations.cluster(tx);
             List<SwarmPlugin> plugins = new ArrayList<>(cluster.getPluginsList());
-            T result = change.apply(plugins);
+            T result = change.apply(tx, plugins);
             tx.update(cluster.toBuilder().clearPlugins().addAllPlugins(plugins).build());
             return result;
         });

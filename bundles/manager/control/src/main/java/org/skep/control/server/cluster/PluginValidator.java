@@ -37,7 +37,12 @@ public final class PluginValidator {
         NameValidator.checkFileLike("plugin", requested.getName());
         for (SwarmPlugin other : installed) {
             if (other.getName().equals(requested.getName())) {
-                throw ControlErrors.nameConflict("plugin", requested.getName());
+                throw SkepException.state(
+                        ErrorCodes.NAME_CONFLICT,
+                        ControlErrors.nameConflict("plugin", requested.getName())
+                                .getMessage(),
+                        "\"plugin update " + other.getName()
+                                + " FILE\" installs another version; for a different plugin, use --name");
             }
             if (other.getBundle().equals(requested.getBundle())) {
                 throw SkepException.state(

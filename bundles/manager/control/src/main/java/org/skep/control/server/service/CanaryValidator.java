@@ -54,7 +54,7 @@ final class CanaryValidator {
     private static boolean isLocal(Mount mount, View view) {
         return view.volumes()
                 .named(mount.getSource())
-                .map(VolumeLocations::isTracked)
+                .map(volume -> VolumeLocations.isTracked(volume) || VolumeLocations.hasDriverData(volume))
                 .orElseGet(
                         () -> VolumeLocations.isTracked(mount.getVolumeOptions().getDriverConfig()));
     }

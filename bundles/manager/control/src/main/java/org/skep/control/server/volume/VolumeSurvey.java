@@ -37,6 +37,10 @@ public final class VolumeSurvey {
 
     /** @return false if the visit is to be repeated soon */
     private boolean tryVisit(Volume volume, VolumeLocation location) throws InterruptedException {
+        if (VolumeLocations.hasDriverData(volume)) {
+            // Nodes report only on the volumes of the local driver.
+            return true;
+        }
         try {
             View view = store.view();
             Optional<Node> node = view.nodes().get(location.getNodeId());

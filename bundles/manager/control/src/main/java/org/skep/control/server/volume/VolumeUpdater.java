@@ -16,6 +16,7 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeData;
+import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.store.View;
 import org.skep.store.volume.VolumeLease;
@@ -24,7 +25,10 @@ import org.skep.store.volume.VolumeUse;
 /** Applies {@code volume update}. */
 record VolumeUpdater(ManagerStore store) {
     void update(Volume volume, UpdateVolumeRequest request) {
-        VolumeMoveValidator.requireTracked(volume);
+        if (!VolumeLocations.hasDriverData(volume)
+                || request.getRelocate() != RelocatePolicy.RELOCATE_POLICY_UNSPECIFIED) {
+            VolumeMoveValidator.requireTracked(volume);
+        }
         if (request.getRelocate() == RelocatePolicy.UNRECOGNIZED) {
             throw ControlErrors.notSupported("this relocation policy", "copy, wait or empty");
         }
@@ -73,7 +77,8 @@ record VolumeUpdater(ManagerStore store) {
         store.update(tx -> null);
         try (VolumeLease lease = VolumeLease.acquire(store.awaitStore(), volume.getId(), "update")) {
             VolumeNodes nodes = new VolumeNodes(store.broker(), lease::keepAlive);
-            if (!nodes.query(node, name, false).getHasContent()) {
+            boolean tracked = VolumeLocations.isTracked(volume);
+            if (tracked ? !nodes.query(node, name, false).getHasContent() : !hasRecordedCopy(volume, node)) {
                 throw SkepException.state(
                         "VOLUME_UNCHANGED",
                         "node " + Names.of(node) + " has no data of volume " + name,
@@ -82,6 +87,11 @@ record VolumeUpdater(ManagerStore store) {
             if (new VolumeUse(store.view()).liveTasks(volume).stream().anyMatch(task -> !task.getNodeId()
                     .equals(node.getId()))) {
                 lease.stopTasks();
+            }
+            if (!tracked) {
+                lease.update(stored -> VolumeLocations.with(
+                        VolumeLocations.withoutCurrent(stored), node, VolumeLocation.State.CURRENT));
+                return;
             }
             VolumeData data = nodes.query(node, name, VolumeQuery.newBuilder().setMark(VolumeQuery.Mark.CURRENT));
             lease.update(stored -> VolumeLocations.switchedTo(stored, node, data));
@@ -92,5 +102,12 @@ record VolumeUpdater(ManagerStore store) {
                     "the update of volume " + name + " was interrupted",
                     "inspect the volume before you retry");
         }
+    }
+
+    /** Compares host names too, because a host that has joined again has a new node ID. */
+    private static boolean hasRecordedCopy(Volume volume, Node node) {
+        return volume.getLocationsList().stream()
+                .anyMatch(copy -> copy.getNodeId().equals(node.getId())
+                        || copy.getHostname().equals(node.getDescription().getHostname()));
     }
 }

@@ -1,0 +1,66 @@
+package org.skep.itests;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+
+/** Builds versions of a plug-in with the volume driver {@code faulty}, whose data is local. */
+public record FaultyPlugin(Path directory) {
+
+    public static final String BUNDLE = "org.example.faulty";
+
+    /**
+     * Returns the path of a new jar.
+     *
+     * @param fault {@code none}, {@code unnamed}, {@code waits}, {@code throws when used}, or a fault of {@link FaultyDriver}
+     */
+    public String jar(int version, String fault) {
+        Manifest manifest = new Manifest();
+        Attributes headers = manifest.getMainAttributes();
+        headers.putValue("Manifest-Version", "1.0");
+        headers.putValue("Bundle-ManifestVersion", "2");
+        headers.putValue("Bundle-SymbolicName", BUNDLE);
+        headers.putValue("Bundle-Version", version + ".0.0");
+        headers.putValue("Import-Package", "org.skep.api.node,org.skep.api.volume");
+        headers.putValue("Service-Component", "component.xml");
+        String classFile = FaultyDriver.class.getName().replace('.', '/') + ".class";
+        Path jar = directory.resolve("faulty-" + version + ".jar");
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
+                InputStream code = FaultyDriver.class.getResourceAsStream("/" + classFile)) {
+            out.putNextEntry(new JarEntry(classFile));
+            code.transferTo(out);
+            out.putNextEntry(new JarEntry("component.xml"));
+            out.write(component(fault).getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return jar.toString();
+    }
+
+    private static String component(String fault) {
+        // No bundle uses this service, so the component is not activated on its own.
+        boolean unused = fault.equals("throws when used");
+        return """
+                <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.5.0" name="Driver" init="2">
+                  <property name="fault" value="%s"/>
+                  <property name="%s" value="faulty"/>
+                  <property name="skep.data.local" value="true"/>
+                  <service><provide interface="%s"/></service>
+                  <reference name="node" interface="org.skep.api.node.NodeConfig" parameter="1" %s/>
+                  <implementation class="%s"/>
+                </scr:component>
+                """.formatted(
+                        unused ? "throws" : fault,
+                        fault.equals("unnamed") ? "other" : "skep.driver",
+                        unused ? FaultyDriver.class.getName() : "org.skep.api.volume.VolumeDriver",
+                        fault.equals("waits") ? "target=\"(missing=true)\"" : "",
+                        FaultyDriver.class.getName());
+    }
+}

@@ -1,0 +1,158 @@
+package org.skep.itests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.skep.itests.ProcessRunner.Result;
+
+/** Tests versions of a driver that do not start, on one node. */
+class PluginSafetyIT {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String BUNDLE = FaultyPlugin.BUNDLE;
+
+    private static SkepNode node;
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void start() {
+        node = SkepNode.started("plugin-safety");
+        node.init();
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @AfterEach
+    void awaitRemoval() {
+        await("the bundle is uninstalled").atMost(TIMEOUT).until(() -> version().isEmpty());
+    }
+
+    private String jar(int version, String fault) {
+        return new FaultyPlugin(directory).jar(version, fault);
+    }
+
+    private static String version() {
+        return node.skep("bundle", "ls", "--format", "{{.Name}} {{.Version}}").expect(0).lines().stream()
+                .filter(line -> line.startsWith(BUNDLE + " "))
+                .map(line -> line.substring(BUNDLE.length() + 1))
+                .findFirst()
+                .orElse("");
+    }
+
+    private static void createService(String name) {
+        node.createService(
+                name,
+                "--mount",
+                "type=volume,source=" + name + ",target=/data,volume-driver=faulty",
+                "any",
+                "sleep",
+                "1000");
+    }
+
+    @Test
+    void pluginUpdateReturnsToTheVersionThatWorks() {
+        node.skep("plugin", "install", "--name", "faulty", jar(1, "none")).expectSuccess();
+        assertThat(node.skep("plugin", "install", "--name", "faulty", jar(1, "none"))
+                        .expect(1)
+                        .err())
+                .contains("plugin update faulty");
+        assertThat(node.skep("plugin", "rollback", "faulty").expect(1).err()).contains("no version before 1.0.0");
+
+        assertThat(node.skep("plugin", "update", "faulty", jar(2, "throws"))
+                        .expect(1)
+                        .err())
+                .contains(
+                        "the update to faulty 2.0.0 was rolled back",
+                        "java.io.IOException: no licence file",
+                        "faulty 1.0.0 runs on 1 of 1 nodes");
+        assertThat(node.skep("plugin", "update", "--start-timeout", "2s", "faulty", jar(3, "blocks"))
+                        .expect(1)
+                        .err())
+                .contains("timed out after 2s", "faulty 1.0.0 runs on 1 of 1 nodes");
+        assertThat(node.skep("plugin", "ps", "faulty").expectSuccess())
+                .contains("Running", "Update to 3.0.0: rolled back");
+        createService("db");
+
+        assertThat(node.skep("plugin", "update", "faulty", jar(4, "none")).expectSuccess())
+                .contains("faulty 4.0.0 runs on 1 of 1 nodes");
+        assertThat(node.skep("plugin", "rollback", "--timeout", "1m", "faulty").expectSuccess())
+                .contains("faulty 1.0.0 runs on 1 of 1 nodes");
+        assertThat(version()).isEqualTo("1.0.0");
+
+        assertThat(node.skep("plugin", "rm", "faulty").expect(0).err())
+                .contains("Volume driver faulty is used by service db.");
+        node.skep("service", "rm", "db").expectSuccess();
+    }
+
+    @Test
+    void bundleUpdateReturnsToTheVersionThatWorks() {
+        assertThat(node.skep("bundle", "install", jar(1, "unnamed")).expect(1).err())
+                .contains("Driver lacks the property skep.driver");
+        node.skep("bundle", "install", jar(2, "none")).expectSuccess();
+
+        assertThat(node.skep("bundle", "update", BUNDLE, jar(3, "throws when used"))
+                        .expect(1)
+                        .err())
+                .contains("java.io.IOException: no licence file");
+        assertThat(node.skep("bundle", "update", BUNDLE, jar(4, "waits"))
+                        .expect(1)
+                        .err())
+                .contains("VolumeDriver faulty is not available", "(missing=true)");
+        assertThat(version()).isEqualTo("2.0.0");
+
+        node.skep(
+                        "service",
+                        "create",
+                        "-d",
+                        "--name",
+                        "bad",
+                        "--restart-condition",
+                        "none",
+                        "--mount",
+                        "type=volume,source=unmountable,target=/data,volume-driver=faulty",
+                        "any",
+                        "sleep",
+                        "1000")
+                .expectSuccess();
+        await("the task names the driver").atMost(TIMEOUT).untilAsserted(() -> assertThat(
+                        node.skep("service", "ps", "--no-trunc", "bad").out())
+                .contains("volume driver faulty cannot mount volume unmountable: java.lang.IllegalStateException"));
+        assertThat(node.skep("bundle", "uninstall", BUNDLE).expect(0).err())
+                .contains("Volume driver faulty is used by service bad.");
+        node.skep("service", "rm", "bad").expectSuccess();
+    }
+
+    @Test
+    @LongTest
+    void versionThatIgnoresInterruptsCanBeReplaced() {
+        Result install = node.skep(
+                "plugin", "install", "--start-timeout", "2s", "--name", "faulty", jar(1, "ignores interrupts"));
+        assertThat(install.expect(1).err()).contains("runs on 0 of 1 nodes", "timed out after 2s");
+        node.skep("plugin", "update", "--start-timeout", "30s", "faulty", jar(2, "none"))
+                .expectSuccess();
+
+        node.skep("plugin", "update", "-d", "faulty", jar(3, "ignores interrupts"))
+                .expectSuccess();
+        await("diag reports the start")
+                .atMost(TIMEOUT)
+                .until(() -> node.skep("bundle", "diag", BUNDLE).out().contains("is still starting"));
+        assertThat(node.skep("plugin", "update", "faulty", jar(4, "none")).expectSuccess())
+                .contains("faulty 4.0.0 runs on 1 of 1 nodes");
+
+        createService("replaced");
+        node.skep("service", "rm", "replaced").expectSuccess();
+        node.skep("plugin", "rm", "faulty").expectSuccess();
+    }
+}
