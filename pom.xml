@@ -148,6 +148,9 @@
     <!-- Build -->
     <spotless.version>3.12.0</spotless.version>
     <palantir-java-format.version>2.83.0</palantir-java-format.version>
+    <compiler.version>3.16.0</compiler.version>
+    <resources.version>3.5.0</resources.version>
+    <jar.version>3.5.1</jar.version>
     <surefire.version>3.7.0</surefire.version>
     <skipTests>false</skipTests>
     <!-- The last version that runs on JDK 17 -->
@@ -859,12 +862,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>${resources.version}</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.16.0</version>
+          <version>${compiler.version}</version>
           <configuration>
             <showWarnings>true</showWarnings>
             <failOnWarning>true</failOnWarning>
@@ -909,7 +912,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.1</version>
+          <version>${jar.version}</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -337,6 +337,19 @@
       <artifactId>org.skep.api</artifactId>
       <type>test-jar</type>
     </dependency>
+    <!-- For the compilation and the Javadoc in share/sdk -->
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.annotation.bundle</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.annotation.versioning</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.service.component.annotations</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -406,6 +419,26 @@
               <arguments>
                 <argument>${project.build.directory}/man</argument>
                 <argument>${project.version}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>sdk</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>sh</executable>
+              <classpathScope>test</classpathScope>
+              <arguments>
+                <argument>${project.basedir}/src/main/sdk/build</argument>
+                <argument>${project.build.directory}/sdk</argument>
+                <argument>${project.basedir}/..</argument>
+                <argument>${project.version}</argument>
+                <argument>${project.build.outputTimestamp}</argument>
+                <argument>${java.home}</argument>
+                <classpath/>
               </arguments>
             </configuration>
           </execution>

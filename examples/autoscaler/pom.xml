@@ -109,4 +109,38 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Builds with an installed Skep instead of the source repository: mvn package -Dskep.home=/opt/skep -->
+      <id>installed</id>
+      <activation>
+        <property>
+          <name>skep.home</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.skep</groupId>
+          <artifactId>org.skep.api</artifactId>
+          <version>${skep.version}</version>
+          <scope>system</scope>
+          <systemPath>${skep.home}/share/sdk/org.skep.api-${skep.version}.jar</systemPath>
+        </dependency>
+        <dependency>
+          <groupId>org.skep</groupId>
+          <artifactId>org.skep.testkit</artifactId>
+          <version>${skep.version}</version>
+          <scope>system</scope>
+          <systemPath>${skep.home}/share/sdk/org.skep.testkit-${skep.version}.jar</systemPath>
+        </dependency>
+        <dependency>
+          <groupId>info.picocli</groupId>
+          <artifactId>picocli</artifactId>
+          <version>4.7.7</version>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -35,6 +35,19 @@
       <directory>${project.build.directory}/man</directory>
       <outputDirectory>share/man</outputDirectory>
     </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/sdk</directory>
+      <outputDirectory>share/sdk</outputDirectory>
+      <includes>
+        <include>*-${project.version}*.jar</include>
+      </includes>
+    </fileSet>
+    <!-- The projects of "plugin new". Filtering inserts the versions of the root POM. -->
+    <fileSet>
+      <directory>src/main/sdk/templates</directory>
+      <outputDirectory>share/sdk/templates</outputDirectory>
+      <filtered>true</filtered>
+    </fileSet>
     <!-- The same layout as in the repository, so that the manual's links work -->
     <fileSet>
       <directory>${project.basedir}/..</directory>
