@@ -14,6 +14,7 @@
     <skep.version>0.4.0</skep.version>
     <osgi.component.version>1.5.1</osgi.component.version>
     <bnd.version>7.4.0</bnd.version>
+    <surefire.version>3.7.0</surefire.version>
   </properties>
 
   <dependencies>
@@ -47,7 +48,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>${surefire.version}</version>
       </plugin>
       <plugin>
         <!-- Writes the manifest and the component descriptions from the annotations -->
@@ -84,6 +85,10 @@
           <name>skep.home</name>
         </property>
       </activation>
+      <properties>
+        <!-- Works with Maven 3.8 of Debian 12 -->
+        <surefire.version>3.5.4</surefire.version>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>org.skep</groupId>

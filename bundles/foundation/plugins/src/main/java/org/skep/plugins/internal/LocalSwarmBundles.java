@@ -46,9 +46,12 @@ public final class LocalSwarmBundles implements SwarmBundles {
         files = new PluginFiles(config.stateDir());
     }
 
-    /** Checks that the jar can be installed as a swarm plug-in, without installing it. */
+    /**
+     * Checks that the jar can be installed as a swarm plug-in, without installing it. Waits for an installation in
+     * progress, which may replace the bundle.
+     */
     @Override
-    public Description check(String file, byte[] jar) {
+    public synchronized Description check(String file, byte[] jar) {
         BundleFile bundle = BundleFile.of(file, jar);
         validate(bundle);
         return new Description(bundle.name(), bundle.version().toString(), bundle.summary());
@@ -117,7 +120,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
 
     /** Installs the plug-in, or updates it if another version is installed. */
     @Override
-    public void bring(String digest, byte[] jar, Duration startTimeout) throws InterruptedException {
+    public synchronized void bring(String digest, byte[] jar, Duration startTimeout) throws InterruptedException {
         BundleFile file = BundleFile.of("the jar", jar);
         FailedUpdate previousFailure = failedUpdates.get(file.name());
         if (previousFailure != null
