@@ -18,6 +18,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <surefire.version>3.7.0</surefire.version>
   </properties>
 
   <dependencies>
@@ -82,7 +83,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>${surefire.version}</version>
       </plugin>
       <plugin>
         <!-- Writes the manifest and the component descriptions from the annotations -->
@@ -109,4 +110,42 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Builds with an installed Skep instead of the source repository: mvn package -Dskep.home=/opt/skep -->
+      <id>installed</id>
+      <activation>
+        <property>
+          <name>skep.home</name>
+        </property>
+      </activation>
+      <properties>
+        <!-- Works with Maven 3.8 of Debian 12 -->
+        <surefire.version>3.5.4</surefire.version>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.skep</groupId>
+          <artifactId>org.skep.api</artifactId>
+          <version>${skep.version}</version>
+          <scope>system</scope>
+          <systemPath>${skep.home}/share/sdk/org.skep.api-${skep.version}.jar</systemPath>
+        </dependency>
+        <dependency>
+          <groupId>org.skep</groupId>
+          <artifactId>org.skep.testkit</artifactId>
+          <version>${skep.version}</version>
+          <scope>system</scope>
+          <systemPath>${skep.home}/share/sdk/org.skep.testkit-${skep.version}.jar</systemPath>
+        </dependency>
+        <dependency>
+          <groupId>info.picocli</groupId>
+          <artifactId>picocli</artifactId>
+          <version>4.7.7</version>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

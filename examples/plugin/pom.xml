@@ -14,6 +14,7 @@
     <skep.version>0.4.0</skep.version>
     <osgi.component.version>1.5.1</osgi.component.version>
     <bnd.version>7.4.0</bnd.version>
+    <surefire.version>3.7.0</surefire.version>
   </properties>
 
   <dependencies>
@@ -47,7 +48,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>${surefire.version}</version>
       </plugin>
       <plugin>
         <!-- Writes the manifest and the component descriptions from the annotations -->
@@ -74,4 +75,35 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Builds with an installed Skep instead of the source repository: mvn package -Dskep.home=/opt/skep -->
+      <id>installed</id>
+      <activation>
+        <property>
+          <name>skep.home</name>
+        </property>
+      </activation>
+      <properties>
+        <!-- Works with Maven 3.8 of Debian 12 -->
+        <surefire.version>3.5.4</surefire.version>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.skep</groupId>
+          <artifactId>org.skep.api</artifactId>
+          <version>${skep.version}</version>
+          <scope>system</scope>
+          <systemPath>${skep.home}/share/sdk/org.skep.api-${skep.version}.jar</systemPath>
+        </dependency>
+        <dependency>
+          <groupId>info.picocli</groupId>
+          <artifactId>picocli</artifactId>
+          <version>4.7.7</version>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
