@@ -13,16 +13,6 @@ import picocli.CommandLine.Model.CommandSpec;
 /** Checks that all shipped commands use the same flags for the same purpose. */
 class CommandConventionsTest {
 
-    /** Delete this list once these commands follow the conventions. */
-    private static final Set<String> NOT_YET_CONVERTED = Set.of(
-            "bundle diag",
-            "bundle install",
-            "bundle uninstall",
-            "plugin install",
-            "plugin purge",
-            "plugin rm",
-            "plugin update");
-
     private static final Set<String> CREATE_VERBS = Set.of("init", "create", "add", "install");
     private static final Set<String> REMOVE_VERBS =
             Set.of("rm", "uninstall", "unlink", "unschedule", "unsilence", "logout");
@@ -75,7 +65,7 @@ class CommandConventionsTest {
 
         // The compose commands have the flags of Docker Compose, where --timeout limits the stop of a container.
         assertThat(commands.keySet().stream()
-                        .filter(name -> !name.startsWith("compose ") && !NOT_YET_CONVERTED.contains(name))
+                        .filter(name -> !name.startsWith("compose "))
                         .flatMap(name -> requiredFlags(name, commands.get(name).spec()).stream()
                                 .filter(flag -> commands.get(name).spec().findOption(flag) == null)
                                 .map(flag -> name + " lacks " + flag)))

@@ -16,6 +16,8 @@ public interface Plugins {
     /** The default time limit for the start of a bundle's components. */
     Duration START_TIMEOUT = Duration.ofSeconds(30);
 
+    record Identity(String name, String version) {}
+
     List<BundleInfo> bundles();
 
     /**
@@ -25,6 +27,9 @@ public interface Plugins {
      * @param timeout the time limit for the start of the bundle's components
      */
     Change install(String file, byte[] jar, Duration timeout);
+
+    /** Returns the symbolic name and the version of a jar. */
+    Identity identify(String file, byte[] jar);
 
     /** Plans an update, including its effect on dependent bundles. */
     Change update(String bundle, String file, byte[] jar, Duration timeout);

@@ -6,7 +6,9 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -14,6 +16,7 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.plugins.Plugins;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code bundle diag [BUNDLE]}. */
@@ -32,6 +35,9 @@ public final class BundleDiag implements ShellCommand {
             completionCandidates = BundleNames.class)
     private String bundle;
 
+    @Mixin
+    private ListOptions options = new ListOptions();
+
     @Activate
     public BundleDiag(@Reference Plugins plugins) {
         this.plugins = plugins;
@@ -40,6 +46,9 @@ public final class BundleDiag implements ShellCommand {
     @Override
     public Outcome run(Session session) {
         List<String> lines = plugins.diagnose(Optional.ofNullable(bundle));
+        if (!options.format().isEmpty() || options.quiet()) {
+            return Outcome.table(List.of(Column.<String>of("PROBLEM", "Problem", line -> line)), lines, options);
+        }
         return lines.isEmpty()
                 ? Outcome.text("all bundles and components are active")
                 : Outcome.text(lines.toArray(String[]::new));

@@ -1,15 +1,19 @@
 package org.skep.shell.commands.bundle;
 
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.Differences;
+import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.plugins.BundleInfo;
 import org.skep.plugins.Plugins;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,6 +37,9 @@ public final class BundleInstall implements ShellCommand {
     @Mixin
     private StartTimeoutOption timeout = new StartTimeoutOption();
 
+    @Mixin
+    private IfNotExistsOption ifNotExists = new IfNotExistsOption();
+
     @Activate
     public BundleInstall(@Reference Plugins plugins) {
         this.plugins = plugins;
@@ -40,6 +47,17 @@ public final class BundleInstall implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return options.apply(plugins.install(file, session.read(file, JarFiles.MAX_SIZE), timeout.value()), session);
+        byte[] jar = session.read(file, JarFiles.MAX_SIZE);
+        Plugins.Identity requested = plugins.identify(file, jar);
+        Optional<BundleInfo> existing = ifNotExists.existing(() -> plugins.bundles().stream()
+                .filter(bundle -> bundle.name().equals(requested.name()))
+                .findFirst());
+        if (existing.isEmpty()) {
+            return options.apply(plugins.install(file, jar, timeout.value()), session);
+        }
+        Differences.NONE
+                .compare("the version", existing.get().version(), requested.version())
+                .warn(session, "bundle " + requested.name(), "see \"bundle update\"");
+        return Outcome.text(requested.name() + " " + existing.get().version() + " is already installed, and " + existing.get().state());
     }
 }

@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -40,6 +41,9 @@ public final class BundleUninstall implements ShellCommand {
     @Mixin
     private DryRunOption options = new DryRunOption();
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     @Activate
     public BundleUninstall(@Reference Plugins plugins, @Reference Control control) {
         this.control = control;
@@ -48,6 +52,10 @@ public final class BundleUninstall implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
+        if (ifExists.isSet() && plugins.bundles().stream()
+                .noneMatch(info -> info.name().equals(bundle) || String.valueOf(info.id()).equals(bundle))) {
+            return Outcome.done();
+        }
         Change change = plugins.uninstall(bundle);
         driverWarnings().forEach(warning -> session.err().println("WARNING! " + warning));
         return options.apply(change, session);

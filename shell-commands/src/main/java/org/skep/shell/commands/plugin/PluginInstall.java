@@ -1,14 +1,19 @@
 package org.skep.shell.commands.plugin;
 
+import java.util.HexFormat;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.Differences;
+import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.SwarmBundles;
+import org.skep.api.util.Sha256;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -37,6 +42,9 @@ public final class PluginInstall implements ShellCommand {
     @Mixin
     private PluginWaitOptions waitOptions = new PluginWaitOptions();
 
+    @Mixin
+    private IfNotExistsOption ifNotExists = new IfNotExistsOption();
+
     private final Control control;
     private final SwarmBundles bundles;
 
@@ -54,7 +62,24 @@ public final class PluginInstall implements ShellCommand {
         SwarmPlugin named = plugin.toBuilder()
                 .setName(name.isEmpty() ? plugin.getBundle() : name)
                 .build();
+        Optional<SwarmPlugin> existing = ifNotExists.existing(() -> control.plugins().list().stream()
+                .filter(installed -> installed.getName().equals(named.getName()))
+                .findFirst());
+        if (existing.isPresent()) {
+            return keep(existing.get(), named, jar, session);
+        }
         return waitOptions.await(control, session, control.plugins().install(waitOptions.withStartTimeout(named), jar));
+    }
+
+    private Outcome keep(SwarmPlugin existing, SwarmPlugin requested, byte[] jar, Session session) {
+        Differences.NONE
+                .compare("the bundle", existing.getBundle(), requested.getBundle())
+                .compare("the version", existing.getVersion(), requested.getVersion())
+                .addIf("the file", !existing.getFile().getDigest().endsWith(HexFormat.of().formatHex(Sha256.of(jar))))
+                .warn(session, "plugin " + existing.getName(), "see \"plugin update\"");
+        return Outcome.text(existing.getName() + " " + existing.getVersion() + " is already installed, and runs on "
+                + PluginNodeStatus.formatRunningCount(PluginNodeStatus.of(existing, control.nodes().list())).replace("/", " of ")
+                + " nodes");
     }
 
     static SwarmPlugin withBundleMetadata(SwarmPlugin.Builder plugin, SwarmBundles.Description bundle) {

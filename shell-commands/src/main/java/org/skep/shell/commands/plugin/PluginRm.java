@@ -9,6 +9,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -19,8 +20,10 @@ import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.shell.commands.Confirmation;
+import org.skep.shell.commands.ObjectLookup;
 import org.skep.shell.commands.completion.PluginNames;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,6 +46,9 @@ public final class PluginRm implements ShellCommand {
             description = "Do not prompt for confirmation")
     private boolean force;
 
+    @Mixin
+    private IfExistsOption ifExists = new IfExistsOption();
+
     private final Control control;
 
     @Activate
@@ -53,7 +59,8 @@ public final class PluginRm implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         List<Node> nodes = control.nodes().list();
-        List<String> warnings = references.stream()
+        List<String> selected = ifExists.select(references, new ObjectLookup<SwarmPlugin>(control.plugins()::get, SwarmPlugin::getName)::exists);
+        List<String> warnings = selected.stream()
                 .flatMap(reference -> find(reference).stream())
                 .flatMap(plugin -> new DriverUsers(control).describe(DriverUsers.reported(plugin, nodes)).stream())
                 .toList();
@@ -62,7 +69,7 @@ public final class PluginRm implements ShellCommand {
         } else if (!warnings.isEmpty() && !new Confirmation(session).confirm(String.join("\n", warnings))) {
             throw SkepException.user("CANCELLED", "plugin rm has been cancelled", "");
         }
-        return Outcome.each(references, reference -> {
+        return Outcome.each(selected, reference -> {
             control.leader().call(leader -> leader.removePlugin(LeaderStub.reference(reference)));
             return Outcome.text(reference);
         });

@@ -2,20 +2,20 @@ package org.skep.shell.commands.plugin;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
 import org.skep.protocol.Times;
 import org.skep.protocol.plugin.SwarmPlugin;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Mixin for the commands that start a version of a plugin, and wait until the version runs on all nodes. */
 public final class PluginWaitOptions {
 
-    @Option(
-            names = {"-d", "--detach"},
-            description = "Exit immediately instead of waiting for the nodes")
-    private boolean detach;
+    @Mixin
+    private DetachOption detach = new DetachOption();
 
     @Option(
             names = "--timeout",
@@ -42,6 +42,6 @@ public final class PluginWaitOptions {
     /** @param plugin as the leader has stored it */
     Outcome await(Control control, Session session, SwarmPlugin plugin) throws InterruptedException {
         PluginProgress progress = new PluginProgress(control, session, plugin, Optional.ofNullable(timeout));
-        return detach ? progress.detach() : progress.await();
+        return detach.isSet() ? progress.detach() : progress.await();
     }
 }

@@ -60,6 +60,16 @@ class PluginCommandsTest {
     }
 
     @Test
+    void repeatsInstallationAndRemoval() {
+        run(new PluginInstall(control, control.plugins), "--if-not-exists", "--name", "scratch", "scratch.jar");
+
+        assertThat(run(new PluginInstall(control, control.plugins), "--if-not-exists", "--name", "scratch", "next.jar"))
+                .isEqualTo("scratch 1.0.0 is already installed, and runs on 1 of 2 nodes");
+        assertThat(session.stderr()).contains("differs in: the version, the file");
+        assertThat(run(new PluginRm(control), "--if-exists", "other", "scratch")).isEqualTo("scratch");
+    }
+
+    @Test
     void reportsFailedNodesWithReason() {
         control.plugins.problem = "it lacks a package";
 

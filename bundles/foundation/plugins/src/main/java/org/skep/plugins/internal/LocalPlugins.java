@@ -74,6 +74,12 @@ public final class LocalPlugins implements Plugins {
     }
 
     @Override
+    public Identity identify(String file, byte[] jar) {
+        BundleFile bundle = BundleFile.of(file, jar);
+        return new Identity(bundle.name(), bundle.version().toString());
+    }
+
+    @Override
     public Change update(String idOrName, String file, byte[] jar, Duration timeout) {
         Bundle bundle = find(idOrName);
         BundleFile replacement = BundleFile.of(file, jar);
