@@ -97,7 +97,7 @@ class SwarmBackupsIT {
     private String backUpWithRetention() {
         write("first");
         assertThat(run(production, "swarm backup --target offsite").expect(0).err())
-                .contains("app_data looks like a database", "--mode stop");
+                .contains("app_data looks like a database", "--backup-mode stop");
         write("second");
         assertThat(run(production, "swarm backup --target offsite").expect(0).err())
                 .doesNotContain("database");

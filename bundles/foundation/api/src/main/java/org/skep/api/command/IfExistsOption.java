@@ -7,7 +7,9 @@ import picocli.CommandLine.Option;
 /** The flag {@code --if-exists} of commands that remove objects. Add it with picocli's {@code @Mixin}. */
 public final class IfExistsOption {
 
-    @Option(names = "--if-exists", description = "Do not error if the object does not exist")
+    @Option(
+            names = "--if-exists",
+            description = "Do not error if the object does not exist; an ID needs 12 or more characters")
     private boolean set;
 
     public boolean isSet() {
