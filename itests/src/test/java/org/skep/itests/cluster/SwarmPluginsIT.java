@@ -102,7 +102,7 @@ class SwarmPluginsIT {
         swarm.awaitRunning("db", 1);
         SwarmFixture.eventually(
                 "the data is recorded", () -> swarm.skep("volume ls").contains("host4"));
-        swarm.skep("service update -d --constraint-rm node.hostname==host4 db");
+        swarm.skep("service update --constraint-rm node.hostname==host4 db");
         swarm.skep("node drain --wait host4");
         SwarmFixture.eventually("the task waits", () -> swarm.skep("service ps --no-trunc db")
                 .contains("the data of volume data is on node host4, which is drained"));

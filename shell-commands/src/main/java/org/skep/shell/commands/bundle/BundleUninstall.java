@@ -5,7 +5,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
-import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
@@ -58,9 +57,7 @@ public final class BundleUninstall implements ShellCommand {
         try {
             return new DriverUsers(control).describe(plugins.drivers(bundle));
         } catch (SkepException e) {
-            return e.code().equals(ErrorCodes.NOT_IN_SWARM)
-                    ? List.of()
-                    : List.of("Cannot list the services that use the bundle's drivers: " + e.getMessage());
+            return List.of("Cannot list the services that use the bundle's drivers: " + e.getMessage());
         }
     }
 }

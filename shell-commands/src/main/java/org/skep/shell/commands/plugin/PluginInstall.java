@@ -54,7 +54,8 @@ public final class PluginInstall implements ShellCommand {
         SwarmPlugin named = plugin.toBuilder()
                 .setName(name.isEmpty() ? plugin.getBundle() : name)
                 .build();
-        return waitOptions.await(control, session, control.plugins().install(waitOptions.withStartTimeout(named), jar));
+        return waitOptions.apply(
+                control, session, () -> control.plugins().install(waitOptions.withStartTimeout(named), jar));
     }
 
     static SwarmPlugin withBundleMetadata(SwarmPlugin.Builder plugin, SwarmBundles.Description bundle) {

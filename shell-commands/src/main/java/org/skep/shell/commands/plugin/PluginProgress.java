@@ -44,9 +44,10 @@ record PluginProgress(Control control, Session session, SwarmPlugin started, Opt
         return Outcome.text(target() + " is being installed on " + nodes + (nodes == 1 ? " node" : " nodes"));
     }
 
-    Outcome await() throws InterruptedException {
+    /** @param nodesBefore the nodes before the change, with their reports on the earlier version */
+    Outcome await(List<Node> nodesBefore) throws InterruptedException {
         long start = System.nanoTime();
-        Drivers before = DriverUsers.reported(started, control.nodes().list());
+        Drivers before = DriverUsers.reported(started, nodesBefore);
         if (PluginVersions.isUpdating(started)) {
             WaitLoop<Snapshot> update = poll();
             timeout.ifPresent(update::timeout);

@@ -55,6 +55,6 @@ public final class PluginRollback implements ShellCommand {
         // The managers still have the jar.
         SwarmPlugin request =
                 waitOptions.withStartTimeout(PluginVersions.with(PluginVersions.withoutHistory(plugin), target));
-        return waitOptions.await(control, session, control.leader().call(leader -> leader.updatePlugin(request)));
+        return waitOptions.apply(control, session, () -> control.leader().call(leader -> leader.updatePlugin(request)));
     }
 }

@@ -55,6 +55,7 @@ public final class PluginUpdate implements ShellCommand {
         // bundles.check() validates the JAR file and returns the metadata of its bundle.
         SwarmPlugin next = PluginInstall.withBundleMetadata(
                 PluginVersions.withoutHistory(current).toBuilder(), bundles.check(file, jar));
-        return waitOptions.await(control, session, control.plugins().update(waitOptions.withStartTimeout(next), jar));
+        return waitOptions.apply(
+                control, session, () -> control.plugins().update(waitOptions.withStartTimeout(next), jar));
     }
 }

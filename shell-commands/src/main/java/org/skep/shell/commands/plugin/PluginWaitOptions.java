@@ -1,10 +1,13 @@
 package org.skep.shell.commands.plugin;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
+import org.skep.protocol.Node;
 import org.skep.protocol.Times;
 import org.skep.protocol.plugin.SwarmPlugin;
 import picocli.CommandLine.Option;
@@ -39,9 +42,10 @@ public final class PluginWaitOptions {
                         .build();
     }
 
-    /** @param plugin as the leader has stored it */
-    Outcome await(Control control, Session session, SwarmPlugin plugin) throws InterruptedException {
-        PluginProgress progress = new PluginProgress(control, session, plugin, Optional.ofNullable(timeout));
-        return detach ? progress.detach() : progress.await();
+    /** @param change stores the change, and returns the plug-in as the leader has stored it */
+    Outcome apply(Control control, Session session, Supplier<SwarmPlugin> change) throws InterruptedException {
+        List<Node> nodesBefore = control.nodes().list();
+        PluginProgress progress = new PluginProgress(control, session, change.get(), Optional.ofNullable(timeout));
+        return detach ? progress.detach() : progress.await(nodesBefore);
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.ShellCommand;
+import org.skep.protocol.Mount;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
@@ -15,6 +16,7 @@ import org.skep.protocol.extension.ControllerStatus;
 import org.skep.protocol.extension.ExtensionStatus;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.extension.SettingStatus;
+import org.skep.protocol.plugin.HostPlugin;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
@@ -160,6 +162,34 @@ class PluginCommandsTest {
 
         assertThat(session.stderr()).contains("Network driver vlan is used by service web. ");
         assertThat(control.plugins.list()).hasSize(1);
+    }
+
+    @Test
+    void updateWarnsAboutARemovedDriverAndAWaitingComponent() {
+        Service.Builder db = Fakes.service("db", 1).toBuilder();
+        db.getSpecBuilder()
+                .getTaskBuilder()
+                .getContainerBuilder()
+                .addMountsBuilder()
+                .setType(Mount.Type.VOLUME)
+                .getVolumeOptionsBuilder()
+                .getDriverConfigBuilder()
+                .setName("dir");
+        control.services.add(db.build());
+        control.plugins.report = HostPlugin.newBuilder().addVolumeDrivers("dir").build();
+        run(new PluginInstall(control, control.plugins), "--name", "scratch", "scratch.jar");
+        assertThat(session.stderr()).isEmpty();
+        control.plugins.report = HostPlugin.newBuilder()
+                .setWaitingComponents(1)
+                .setWaitingReason("Sync is waiting for a service")
+                .build();
+
+        run(new PluginUpdate(control, control.plugins), "scratch", "next.jar");
+
+        assertThat(session.stderr())
+                .contains(
+                        "No node has started all components: Sync is waiting for a service",
+                        "scratch 2.0.0 lacks a driver. Volume driver dir is used by service db.");
     }
 
     @Test

@@ -24,6 +24,9 @@ public final class FakePlugins implements Plugins, SwarmBundles {
     /** The error that every node reports. */
     public String problem = "";
 
+    /** The other fields that every node reports. */
+    public HostPlugin report = HostPlugin.getDefaultInstance();
+
     /** The status of plug-ins by symbolic name; an entry need not be installed. */
     public final Map<String, ExtensionStatus> statuses = new HashMap<>();
 
@@ -73,7 +76,8 @@ public final class FakePlugins implements Plugins, SwarmBundles {
         nodes.replaceAll(node -> {
             Node.Builder changed = node.toBuilder();
             changed.getDescriptionBuilder()
-                    .addPlugins(HostPlugin.newBuilder()
+                    .clearPlugins()
+                    .addPlugins(report.toBuilder()
                             .setId(plugin.getId())
                             .setDigest(plugin.getFile().getDigest())
                             .setProblem(problem));
