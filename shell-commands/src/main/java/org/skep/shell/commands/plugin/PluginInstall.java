@@ -68,7 +68,8 @@ public final class PluginInstall implements ShellCommand {
         if (existing.isPresent()) {
             return keep(existing.get(), named, jar, session);
         }
-        return waitOptions.await(control, session, control.plugins().install(waitOptions.withStartTimeout(named), jar));
+        return waitOptions.apply(
+                control, session, () -> control.plugins().install(waitOptions.withStartTimeout(named), jar));
     }
 
     private Outcome keep(SwarmPlugin existing, SwarmPlugin requested, byte[] jar, Session session) {
