@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.testing.Requirement;
+import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Builds the projects of {@code plugin new} and the examples against the distribution, outside the source tree. */
@@ -78,6 +80,7 @@ class PluginProjectIT {
     }
 
     @Test
+    @Requires(Requirement.SSH)
     void sendsTheProjectAsAnArchiveOverSsh() {
         assertThat(node.ssh("plugin", "new", "volume", "remote").expect(1).err())
                 .contains("--tar");

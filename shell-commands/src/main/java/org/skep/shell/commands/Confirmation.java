@@ -18,9 +18,9 @@ public record Confirmation(Session session) {
         return answer.strip().equalsIgnoreCase("y");
     }
 
-    /** Asks a user at a terminal. A script continues without a question. */
+    /** Asks a user at the prompt. A script continues without a question. */
     public void requireAtPrompt(String warning) throws InterruptedException {
-        if (session.typed() && !confirm(warning)) {
+        if (session.atPrompt() && !confirm(warning)) {
             throw SkepException.user("NOT_CONFIRMED", "the command was not confirmed, and changed nothing", "");
         }
     }

@@ -13,8 +13,8 @@ import org.skep.api.SkepException;
  */
 public record ObjectLookup<T>(Function<String, T> get, Function<T, String> name) {
 
-    /** The length of the IDs that lists show. */
-    public static final int MIN_ID_LENGTH = 12;
+    /** A name of this length matches the start of a given random ID about once in two billion cases. */
+    public static final int MIN_ID_LENGTH = 6;
 
     public Optional<T> find(String reference) {
         boolean mayBeId = reference.length() >= MIN_ID_LENGTH;

@@ -15,8 +15,17 @@ public final class TextFile {
      * @throws SkepException as {@link Session#read} does, or {@code FILE_NOT_TEXT} with the number of the invalid line
      */
     public static List<String> lines(Session session, String file, int maxBytes) {
+        return split(file, session.read(file, maxBytes));
+    }
+
+    /** Like {@link #lines}, for a password or a key, which a terminal must not show. */
+    public static List<String> hiddenLines(Session session, String file, int maxBytes) {
+        return split(file, session.readHidden(file, maxBytes));
+    }
+
+    private static List<String> split(String file, byte[] content) {
         try {
-            return TextLines.of(session.read(file, maxBytes));
+            return TextLines.of(content);
         } catch (TextException e) {
             throw SkepException.user("FILE_NOT_TEXT", errorPrefix(file, e.line()) + e.getMessage(), "");
         }

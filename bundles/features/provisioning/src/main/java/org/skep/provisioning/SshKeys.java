@@ -47,7 +47,7 @@ final class SshKeys {
 
     private static List<KeyPair> loadKeys(String identity, Session session) throws InterruptedException {
         if (!identity.isEmpty()) {
-            return parseKeys(identity, session.read(identity, MAX_KEY_FILE_SIZE), session);
+            return parseKeys(identity, session.readHidden(identity, MAX_KEY_FILE_SIZE), session);
         }
         List<KeyPair> keys = new ArrayList<>();
         Optional<String> home = session.environment("HOME");

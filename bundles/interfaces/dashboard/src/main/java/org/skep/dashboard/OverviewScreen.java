@@ -215,8 +215,9 @@ record OverviewScreen(
                         .max()
                         .orElse(0))
                 .toArray();
-        IntUnaryOperator slack =
-                i -> widths[i] - Math.max(MIN_CELL_WIDTH, headers.get(i).length());
+        IntUnaryOperator slack = i -> i == 0 && widths.length > 1
+                ? 0
+                : widths[i] - Math.max(MIN_CELL_WIDTH, headers.get(i).length());
         int count = widths.length;
         while (count > 0 && IntStream.of(widths).limit(count).sum() + COLUMN_GAP * (count - 1) > width) {
             int widest = IntStream.range(0, count)

@@ -58,6 +58,7 @@ public final class BundleInstall implements ShellCommand {
         Differences.NONE
                 .compare("the version", existing.get().version(), requested.version())
                 .warn(session, "bundle " + requested.name(), "see \"bundle update\"");
-        return Outcome.text(requested.name() + " " + existing.get().version() + " is already installed, and " + existing.get().state());
+        return Outcome.text(requested.name() + " " + existing.get().version() + " is already installed, and "
+                + existing.get().state());
     }
 }

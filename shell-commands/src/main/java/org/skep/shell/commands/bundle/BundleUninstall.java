@@ -51,8 +51,10 @@ public final class BundleUninstall implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        if (ifExists.isSet() && plugins.bundles().stream()
-                .noneMatch(info -> info.name().equals(bundle) || String.valueOf(info.id()).equals(bundle))) {
+        if (ifExists.isSet()
+                && plugins.bundles().stream()
+                        .noneMatch(info -> info.name().equals(bundle)
+                                || String.valueOf(info.id()).equals(bundle))) {
             return Outcome.done();
         }
         Change change = plugins.uninstall(bundle);

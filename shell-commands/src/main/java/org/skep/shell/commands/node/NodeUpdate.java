@@ -58,7 +58,7 @@ public final class NodeUpdate implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        if (role == NodeRoleArgument.WORKER && session.typed()) {
+        if (role == NodeRoleArgument.WORKER && session.atPrompt()) {
             Node self = control.nodes().get("self");
             if (control.nodes().get(node).getId().equals(self.getId())) {
                 RoleChange.confirmOwnDemotion(control, self, session);

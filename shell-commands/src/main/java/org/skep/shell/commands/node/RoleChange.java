@@ -16,6 +16,7 @@ import org.skep.control.ManagerSummary;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
+import org.skep.protocol.NodeStatus;
 import org.skep.protocol.RaftMemberStatus.Reachability;
 import org.skep.protocol.value.GoDuration;
 import org.skep.shell.commands.Confirmation;
@@ -27,19 +28,20 @@ import picocli.CommandLine.Option;
 public final class RoleChange {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration DEFAULT_WAIT = Duration.ofMinutes(1);
 
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            description = "Maximum time to wait for each node (default 1m)",
+            description = "Fail if a node lacks the new role after this time (default: wait up to 1m, and do not fail)",
             converter = NodeDrain.TimeoutConverter.class)
-    private Duration timeout = Duration.ofMinutes(1);
+    private Duration timeout;
 
     @Mixin
     private DetachOption detach = new DetachOption();
 
     /** @param reason why the change has not finished; may be empty */
-    private record Progress(boolean finished, String reason) {}
+    private record Progress(boolean finished, boolean down, String reason) {}
 
     /** Whether the node does not have its desired role yet. A promotion also lasts until the node is a Raft voter. */
     public static boolean isInProgress(Node node) {
@@ -62,6 +64,7 @@ public final class RoleChange {
         List<String> ordered =
                 references.stream().sorted(Comparator.comparing(isSelf::test)).toList();
         return Outcome.each(ordered, reference -> {
+            int managers = control.clusters().managers().getManagersCount();
             Node changed = NodeEdits.update(control, reference, force, spec -> {
                 if (spec.getDesiredRole() == role.role()) {
                     throw SkepException.state("ROLE_UNCHANGED", "node " + reference + " is already a " + role, "");
@@ -71,7 +74,15 @@ public final class RoleChange {
             if (detach.isSet()) {
                 return Outcome.text("Node " + reference + " is becoming a " + role + ".");
             }
-            await(control, changed, role, changed.getId().equals(self.getId()), session);
+            boolean own = changed.getId().equals(self.getId());
+            Progress progress = await(control, changed, role, own, session);
+            if (!progress.finished()) {
+                return Outcome.text("Node " + reference + " is not a " + role + " yet" + explain(progress)
+                        + ". The change continues in the background.");
+            }
+            session.err()
+                    .println(Names.of(changed) + ": is a " + role + ". "
+                            + (own ? remainingTolerance(managers - 1) : faultTolerance(control)));
             return Outcome.text(
                     role == NodeRoleArgument.MANAGER
                             ? "Node " + reference + " promoted to a manager in the swarm."
@@ -94,33 +105,31 @@ public final class RoleChange {
         }
     }
 
-    private void await(Control control, Node node, NodeRoleArgument role, boolean isSelf, Session session) {
+    private Progress await(Control control, Node node, NodeRoleArgument role, boolean isSelf, Session session) {
         String name = Names.of(node);
         String continues = "the change continues in the background; see \"node ls\"";
         AtomicReference<String> printed = new AtomicReference<>();
         Progress last;
         try {
             last = WaitLoop.every(POLL_INTERVAL, () -> progress(control, node.getId(), role, isSelf))
-                    .timeout(timeout)
+                    .timeout(timeout == null ? DEFAULT_WAIT : timeout)
                     .progress(progress -> {
                         if (!progress.finished() && !progress.reason().equals(printed.getAndSet(progress.reason()))) {
                             session.err().println(name + ": becoming a " + role + explain(progress));
                         }
                     })
-                    .until(Progress::finished);
+                    .until(progress -> progress.finished() || progress.down() && timeout == null);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw SkepException.state(ErrorCodes.INTERRUPTED, "node " + name + " is not a " + role + " yet", continues);
         }
-        if (!last.finished()) {
+        if (!last.finished() && timeout != null) {
             throw SkepException.state(
                     "TIMEOUT",
                     "node " + name + " is not a " + role + " after " + GoDuration.print(timeout) + explain(last),
                     continues);
         }
-        if (!isSelf) {
-            printFaultTolerance(control, name + ": is a " + role + ". ", session);
-        }
+        return last;
     }
 
     private static String explain(Progress progress) {
@@ -136,7 +145,7 @@ public final class RoleChange {
                 throw e;
             }
             // A worker cannot read the state. Other errors are temporary, for example while the leader changes.
-            return new Progress(isSelf && e.code().equals(ErrorCodes.NOT_A_MANAGER), e.getMessage());
+            return new Progress(isSelf && e.code().equals(ErrorCodes.NOT_A_MANAGER), false, e.getMessage());
         }
         if (node.getSpec().getDesiredRole() != role.role()) {
             throw SkepException.state(
@@ -145,14 +154,22 @@ public final class RoleChange {
                     "see \"node ls\"");
         }
         String message = node.getStatus().getMessage();
-        return new Progress(!isInProgress(node), message.isEmpty() ? "" : "the node " + message);
+        return new Progress(
+                !isInProgress(node),
+                node.getStatus().getState() == NodeStatus.State.DOWN,
+                message.isEmpty() ? "" : "the node " + message);
     }
 
-    private static void printFaultTolerance(Control control, String prefix, Session session) {
+    private static String faultTolerance(Control control) {
         try {
-            session.err().println(prefix + ManagerSummary.of(control.clusters().managers()));
+            return ManagerSummary.of(control.clusters().managers());
         } catch (SkepException e) {
-            session.err().println(prefix + "Cannot read the status of the managers: " + e.getMessage());
+            return "Cannot read the status of the managers: " + e.getMessage();
         }
+    }
+
+    /** A worker cannot read the status of the managers. */
+    private static String remainingTolerance(int managers) {
+        return "Remaining managers: " + managers + ", of which " + (managers - 1) / 2 + " can fail.";
     }
 }

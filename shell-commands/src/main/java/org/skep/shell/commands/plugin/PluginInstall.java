@@ -76,10 +76,14 @@ public final class PluginInstall implements ShellCommand {
         Differences.NONE
                 .compare("the bundle", existing.getBundle(), requested.getBundle())
                 .compare("the version", existing.getVersion(), requested.getVersion())
-                .addIf("the file", !existing.getFile().getDigest().endsWith(HexFormat.of().formatHex(Sha256.of(jar))))
+                .addIf(
+                        "the file",
+                        !existing.getFile().getDigest().endsWith(HexFormat.of().formatHex(Sha256.of(jar))))
                 .warn(session, "plugin " + existing.getName(), "see \"plugin update\"");
         return Outcome.text(existing.getName() + " " + existing.getVersion() + " is already installed, and runs on "
-                + PluginNodeStatus.formatRunningCount(PluginNodeStatus.of(existing, control.nodes().list())).replace("/", " of ")
+                + PluginNodeStatus.formatRunningCount(
+                                PluginNodeStatus.of(existing, control.nodes().list()))
+                        .replace("/", " of ")
                 + " nodes");
     }
 

@@ -4,7 +4,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
-import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
@@ -42,11 +41,9 @@ public final class PluginPurge implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        if (!force
-                && session.typed()
-                && !new Confirmation(session)
-                        .confirm("This will delete all data and settings of plugin " + bundle + ".")) {
-            throw SkepException.user("CANCELLED", "plugin purge has been cancelled", "");
+        if (!force) {
+            new Confirmation(session)
+                    .requireAtPrompt("This will delete all data and settings of plugin " + bundle + ".");
         }
         control.leader()
                 .call(leader -> leader.purgePlugin(

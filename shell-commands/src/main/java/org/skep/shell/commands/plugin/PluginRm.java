@@ -59,15 +59,16 @@ public final class PluginRm implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         List<Node> nodes = control.nodes().list();
-        List<String> selected = ifExists.select(references, new ObjectLookup<SwarmPlugin>(control.plugins()::get, SwarmPlugin::getName)::exists);
+        List<String> selected = ifExists.select(
+                references, new ObjectLookup<SwarmPlugin>(control.plugins()::get, SwarmPlugin::getName)::exists);
         List<String> warnings = selected.stream()
                 .flatMap(reference -> find(reference).stream())
                 .flatMap(plugin -> new DriverUsers(control).describe(DriverUsers.reported(plugin, nodes)).stream())
                 .toList();
-        if (force || !session.typed()) {
+        if (force || !session.atPrompt()) {
             warnings.forEach(warning -> session.err().println("WARNING! " + warning));
-        } else if (!warnings.isEmpty() && !new Confirmation(session).confirm(String.join("\n", warnings))) {
-            throw SkepException.user("CANCELLED", "plugin rm has been cancelled", "");
+        } else if (!warnings.isEmpty()) {
+            new Confirmation(session).requireAtPrompt(String.join("\n", warnings));
         }
         return Outcome.each(selected, reference -> {
             control.leader().call(leader -> leader.removePlugin(LeaderStub.reference(reference)));

@@ -108,7 +108,7 @@ public final class LoginCommand implements ShellCommand {
 
     private String readPassword(Session session) throws InterruptedException {
         String password = passwordStdin
-                ? String.join("\n", TextFile.lines(session, "-", MAX_PASSWORD_LENGTH))
+                ? String.join("\n", TextFile.hiddenLines(session, "-", MAX_PASSWORD_LENGTH))
                 : session.secret("Password: ");
         if (password.isEmpty()) {
             throw SkepException.user("PASSWORD_MISSING", "the password is empty", "");

@@ -21,7 +21,7 @@ public final class PassphraseOption {
     Passphrase get(Session session) throws InterruptedException {
         return file.isEmpty()
                 ? Passphrase.of(session.secret("Passphrase: "))
-                : TextFile.lines(session, file, MAX_FILE_SIZE).stream()
+                : TextFile.hiddenLines(session, file, MAX_FILE_SIZE).stream()
                         .findFirst()
                         .map(Passphrase::of)
                         .orElseThrow(() -> SkepException.user(

@@ -129,7 +129,7 @@ public final class SwarmCa implements ShellCommand {
     }
 
     private static String readPem(Session session, String file) {
-        return String.join("\n", TextFile.lines(session, file, MAX_PEM_SIZE));
+        return String.join("\n", TextFile.hiddenLines(session, file, MAX_PEM_SIZE));
     }
 
     private void await(Session session) throws InterruptedException {

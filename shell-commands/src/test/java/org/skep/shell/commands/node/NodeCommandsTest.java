@@ -201,6 +201,18 @@ class NodeCommandsTest {
     }
 
     @Test
+    void promotionOfANodeThatIsDownContinuesInTheBackground() {
+        control.roleChangeBlocker = "is down";
+        Node.Builder node = control.nodes.get(2).toBuilder();
+        node.getStatusBuilder().setState(NodeStatus.State.DOWN);
+        control.nodes.set(2, node.build());
+
+        assertThat(CommandRunner.print(CommandRunner.run(new NodePromote(control), session, "host2")))
+                .isEqualTo(
+                        "Node host2 is not a manager yet; the node is down. The change continues in the background.");
+    }
+
+    @Test
     void reportsBlockedRoleChange() {
         control.roleChangeBlocker = "cannot be given a vote yet: it does not answer";
         assertThat(CommandRunner.print(CommandRunner.run(new NodePromote(control), session, "--timeout=1ms", "host2")))

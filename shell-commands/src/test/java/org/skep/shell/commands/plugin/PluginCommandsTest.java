@@ -68,7 +68,8 @@ class PluginCommandsTest {
         assertThat(run(new PluginInstall(control, control.plugins), "--if-not-exists", "--name", "scratch", "next.jar"))
                 .isEqualTo("scratch 1.0.0 is already installed, and runs on 1 of 2 nodes");
         assertThat(session.stderr()).contains("differs in: the version, the file");
-        assertThat(run(new PluginRm(control), "--if-exists", "other", "scratch")).isEqualTo("scratch");
+        assertThat(run(new PluginRm(control), "--if-exists", "other", "scratch"))
+                .isEqualTo("scratch");
     }
 
     @Test
@@ -147,7 +148,7 @@ class PluginCommandsTest {
         session.screen(80, 24).typing("n");
 
         assertThatThrownBy(() -> run(new PluginPurge(control), "org.example.old"))
-                .hasMessage("plugin purge has been cancelled");
+                .hasMessageContaining("not confirmed");
         assertThat(control.plugins.statuses).hasSize(1);
 
         run(new PluginPurge(control), "--force", "org.example.old");
@@ -168,7 +169,7 @@ class PluginCommandsTest {
         control.services.addAll(List.of(web.build(), Fakes.service("other", 1)));
         session.screen(80, 24).typing("n");
 
-        assertThatThrownBy(() -> run(new PluginRm(control), "scratch")).hasMessage("plugin rm has been cancelled");
+        assertThatThrownBy(() -> run(new PluginRm(control), "scratch")).hasMessageContaining("not confirmed");
 
         assertThat(session.stderr()).contains("Network driver vlan is used by service web. ");
         assertThat(control.plugins.list()).hasSize(1);

@@ -115,7 +115,7 @@ public final class SwarmRestoreFromTarget implements TargetRestores {
         TargetSyntax.validate(target);
         byte[] password = passwordFile.isEmpty()
                 ? session.secret("Password of the backup target: ").getBytes(StandardCharsets.UTF_8)
-                : session.read(passwordFile, MAX_FILE_BYTES);
+                : session.readHidden(passwordFile, MAX_FILE_BYTES);
         StoredBackupTarget.Builder access = StoredBackupTarget.newBuilder().setTarget(target);
         if (!options.envFile().isEmpty()) {
             access.putAllVariables(

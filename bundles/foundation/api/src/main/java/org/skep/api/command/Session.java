@@ -78,6 +78,11 @@ public interface Session {
         return screen().isPresent();
     }
 
+    /** Whether the user has typed this command at the {@code swarm>} prompt. No script can depend on such a command. */
+    default boolean atPrompt() {
+        return typed();
+    }
+
     /**
      * Prompts for a secret, such as a token, without echoing it. Without a terminal, reads the next line of standard
      * input.

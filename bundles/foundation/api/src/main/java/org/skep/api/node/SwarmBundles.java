@@ -35,6 +35,9 @@ public interface SwarmBundles {
         bring(digest, jar);
     }
 
+    /** Permits another attempt with a version that has failed with a different start timeout. */
+    default void allowRetry(String name, Duration startTimeout) {}
+
     /**
      * Uninstalls a bundle.
      *

@@ -32,7 +32,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
      */
     private final Map<String, FailedUpdate> failedUpdates = new ConcurrentHashMap<>();
 
-    private record FailedUpdate(String digest, SkepException reason) {}
+    private record FailedUpdate(String digest, Duration startTimeout, SkepException reason) {}
 
     @Activate
     public LocalSwarmBundles(
@@ -140,7 +140,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
             try {
                 installer.update(existing.get(), file, previous, startTimeout);
             } catch (SkepException e) {
-                failedUpdates.put(file.name(), new FailedUpdate(digest, e));
+                failedUpdates.put(file.name(), new FailedUpdate(digest, startTimeout, e));
                 throw e;
             }
         } else {
@@ -150,13 +150,19 @@ public final class LocalSwarmBundles implements SwarmBundles {
                 files.delete(file.name());
                 // Each further attempt would block another thread.
                 if (installer.isBlocked(file.name())) {
-                    failedUpdates.put(file.name(), new FailedUpdate(digest, e));
+                    failedUpdates.put(file.name(), new FailedUpdate(digest, startTimeout, e));
                 }
                 throw e;
             }
         }
         files.markAsSwarmPlugin(file.name(), digest);
         failedUpdates.clear();
+    }
+
+    @Override
+    public void allowRetry(String name, Duration startTimeout) {
+        failedUpdates.computeIfPresent(
+                name, (key, failed) -> failed.startTimeout().equals(startTimeout) ? failed : null);
     }
 
     @Override

@@ -108,6 +108,20 @@ class LocalSwarmBundlesTest {
     }
 
     @Test
+    void anotherStartTimeoutAllowsAnotherAttempt() throws Exception {
+        bundles.bring("one", jar("1.0.0"));
+        byte[] next =
+                TestJar.of("a", "2.0.0").with("Bundle-Activator", "p.Missing").bytes();
+        assertThatThrownBy(() -> bundles.bring("two", next)).isInstanceOf(SkepException.class);
+
+        bundles.allowRetry("a", Plugins.START_TIMEOUT);
+        assertThat(bundles.present().get("a").digest()).isEqualTo("two");
+
+        bundles.allowRetry("a", Plugins.START_TIMEOUT.multipliedBy(2));
+        assertThat(bundles.present().get("a").digest()).isEqualTo("one");
+    }
+
+    @Test
     void retriesFailedUpdateIfNoVersionIsInstalled() throws Exception {
         bundles.bring("one", jar("1.0.0"));
         byte[] next =

@@ -1,7 +1,11 @@
 package org.skep.shell.builtin;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.skep.api.command.OptionsFirst;
+import org.skep.shell.line.Pipeline;
+import org.skep.shell.line.ShellWord;
 import org.skep.shell.session.ShellSession;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,6 +26,30 @@ public final class EchoBuiltin implements Builtin {
     public int run(ShellSession session, Interpreter shell) {
         session.out().print(text());
         return 0;
+    }
+
+    /**
+     * Returns the words of any command. For {@code echo}, inserts {@code --} before the text, because a password or the
+     * value of a variable may look like a flag.
+     */
+    public static List<String> markText(List<ShellWord> stage) {
+        List<ShellWord> command = Pipeline.command(stage);
+        List<String> words = stage.stream().map(ShellWord::text).collect(Collectors.toCollection(ArrayList::new));
+        if (command.isEmpty() || !command.get(0).text().equals("echo")) {
+            return words;
+        }
+        int text = stage.size() - command.size() + 1;
+        while (text < stage.size() && isLiteral(stage.get(text), "-n|-h|--help")) {
+            text++;
+        }
+        if (text < stage.size() && !isLiteral(stage.get(text), "--")) {
+            words.add(text, "--");
+        }
+        return words;
+    }
+
+    private static boolean isLiteral(ShellWord word, String pattern) {
+        return word.text().matches(pattern) && word.literal();
     }
 
     public String text() {

@@ -66,18 +66,19 @@ final class SourceBuiltin implements Builtin {
         AtomicInteger worstStatus = new AtomicInteger();
         forEachCommand(session, command -> {
             if (echo && !command.text().isBlank()) {
-                session.out().print("swarm> " + InlineInput.mask(command.text()) + "\n");
+                session.out().print("swarm> " + InlineInput.maskSuspected(command.text()) + "\n");
             }
             int status = shell.run(command.text(), variables, scriptSession);
+            boolean continues = status == 0 || keepGoing && !command.mayStartHereDocument();
             if (status != 0) {
                 worstStatus.accumulateAndGet(status, Math::max);
                 session.out().flush();
                 session.err()
                         .print(location(command.line()) + " failed with exit status " + status
-                                + (keepGoing ? "\n" : "; stopped there\n"));
+                                + (continues ? "\n" : "; stopped there\n"));
                 session.err().flush();
             }
-            return status == 0 || keepGoing;
+            return continues;
         });
         return worstStatus.get();
     }
@@ -87,12 +88,12 @@ final class SourceBuiltin implements Builtin {
         Variables variables = Variables.parse(assignments);
         List<String> errors = new ArrayList<>();
         forEachCommand(session, command -> {
-            shell.check(command.text(), variables, session.withoutInput())
-                    .forEach(error -> errors.add(location(command.line()) + ": " + error));
-            if (errors.size() < MAX_ERRORS) {
+            List<String> found = shell.check(command.text(), variables, session.withoutInput());
+            found.forEach(error -> errors.add(location(command.line()) + ": " + error));
+            if (errors.size() < MAX_ERRORS && (found.isEmpty() || !command.mayStartHereDocument())) {
                 return true;
             }
-            errors.add("too many errors; the check stopped at " + location(command.line()));
+            errors.add("the check stopped at " + location(command.line()));
             return false;
         });
         return errors;

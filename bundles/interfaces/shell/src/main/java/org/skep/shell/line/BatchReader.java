@@ -3,15 +3,25 @@ package org.skep.shell.line;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Reads the commands of a batch file, each with its continuation lines and here-documents. */
 public final class BatchReader {
+
+    private static final Pattern UNPARSED_OPERATOR = Pattern.compile("(?<!<)<<-? *+['\"\\\\]?[A-Za-z_]");
 
     private final LineInput lines;
     private int lineNumber;
 
     /** @param line the number of the command's first line */
-    public record Command(String text, int line) {}
+    public record Command(String text, int line) {
+
+        /** Whether the next lines may be a here-document that was not recognized, and so must not run. */
+        public boolean mayStartHereDocument() {
+            return UNPARSED_OPERATOR.matcher(text).find()
+                    && ShellLine.parseLenient(text).documents().isEmpty();
+        }
+    }
 
     public BatchReader(InputStream in) {
         lines = new LineInput(in);

@@ -10,42 +10,72 @@ import org.skep.shell.filter.PipeFilter;
 /** Masks the standard input that is part of a command line, because the input may be a secret. */
 public final class InlineInput {
 
-    /** Also matches if a quote or a '#' in the value has hidden the pipe from the parser. */
-    private static final Pattern PIPE_INTO_SECRET =
-            Pattern.compile("(?<!\\|)\\|\\s*+(?:(?:sudo|docker|skep)\\s++)*+secret\\s");
+    /** Finds a value whose quote or '#' hides the pipe from the parser, and a here-string. */
+    private static final Pattern UNPARSED_VALUE = Pattern.compile(
+            "^(?:echo )?+(?<piped>[^\n]*?) ?(?<!\\|)\\| *+(?:(?:sudo|docker|skep) ++)*+secret |<<< *+(?<string>[^\n]*)",
+            Pattern.MULTILINE);
+
+    private static final Pattern PASTED_VALUE = Pattern.compile(
+            "^(?:[^\\s|]++ ){0,2}?secret (?:create|update) [^\n]* - *+\n\\s*+(?<value>\\S[\\s\\S]*+)",
+            Pattern.MULTILINE);
 
     private InlineInput() {}
 
-    /** Replaces the here-documents, and the words before a pipe into a command other than a filter. */
+    /**
+     * Replaces the here-documents, and the text that is piped into a command. No command that runs is masked, except
+     * for {@code echo}, so the result is fit for the audit log.
+     */
     public static String mask(String text) {
+        return replace(text, findParsed(text));
+    }
+
+    /** Like {@link #mask}, and also replaces text that only looks like input. The result may hide commands. */
+    public static String maskSuspected(String text) {
+        BitSet hidden = findParsed(text);
+        Matcher value = UNPARSED_VALUE.matcher(text);
+        while (value.find()) {
+            String group = value.group("piped") != null ? "piped" : "string";
+            hidden.set(value.start(group), value.end(group));
+        }
+        Matcher pasted = PASTED_VALUE.matcher(text);
+        if (pasted.find()) {
+            hidden.set(pasted.start("value"), text.length());
+        }
+        return replace(text, hidden);
+    }
+
+    /** Whether more lines follow a command that would read a secret from the terminal. */
+    public static boolean hasPastedValue(String text) {
+        return PASTED_VALUE.matcher(mask(text)).find();
+    }
+
+    private static BitSet findParsed(String text) {
         ShellLine line = ShellLine.parseLenient(text);
         BitSet hidden = new BitSet();
-        line.documents()
-                .values()
-                .forEach(body -> hidden.set(
-                        body.start(),
-                        text.startsWith("\n", body.end() - 1) ? Math.max(body.start(), body.end() - 1) : body.end()));
+        for (HereDocument.Body body : line.documents().values()) {
+            int end = body.end() > body.start() && text.charAt(body.end() - 1) == '\n' ? body.end() - 1 : body.end();
+            hidden.set(body.start(), end);
+        }
         for (Pipeline pipeline : line.pipelines()) {
-            List<ShellWord> first = pipeline.stages().get(0);
-            int kept = first.get(0).text().equals("echo") ? 1 : 0;
-            if (kept < first.size()
-                    && pipeline.stages().stream()
-                            .skip(1)
-                            .anyMatch(words ->
-                                    !PipeFilter.NAMES.contains(words.get(0).text()))) {
-                hidden.set(first.get(kept).start(), first.get(first.size() - 1).end());
+            List<ShellWord> source = Pipeline.command(pipeline.stages().get(0));
+            if (pipeline.stages().size() < 2 || source.isEmpty()) {
+                continue;
+            }
+            String receiver = Pipeline.command(pipeline.stages().get(1)).stream()
+                    .findFirst()
+                    .map(ShellWord::text)
+                    .orElse("");
+            int kept = source.get(0).text().matches("echo|printf") ? 1 : 0;
+            if (kept < source.size()
+                    && (kept == 1 ? !PipeFilter.NAMES.contains(receiver) : receiver.equals("secret"))) {
+                hidden.set(
+                        source.get(kept).start(), source.get(source.size() - 1).end());
             }
         }
-        Matcher pipe = PIPE_INTO_SECRET.matcher(text);
-        while (pipe.find()) {
-            if (!hidden.get(pipe.start())) {
-                int start = text.lastIndexOf('\n', pipe.start()) + 1;
-                start += text.startsWith("echo ", start) ? "echo ".length() : 0;
-                int end =
-                        pipe.start() > start && text.charAt(pipe.start() - 1) == ' ' ? pipe.start() - 1 : pipe.start();
-                hidden.set(start, Math.max(start, end));
-            }
-        }
+        return hidden;
+    }
+
+    private static String replace(String text, BitSet hidden) {
         StringBuilder masked = new StringBuilder();
         int copied = 0;
         for (int start = hidden.nextSetBit(0); start >= 0; start = hidden.nextSetBit(copied)) {

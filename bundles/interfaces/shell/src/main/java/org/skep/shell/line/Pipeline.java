@@ -3,6 +3,7 @@ package org.skep.shell.line;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.skep.shell.command.CommandIndex;
 
 /**
  * Commands connected by pipes.
@@ -25,6 +26,13 @@ public record Pipeline(Condition condition, List<List<ShellWord>> stages, Option
         AFTER_SUCCESS,
         /** {@code ||} */
         AFTER_FAILURE
+    }
+
+    /** Returns the words of a stage without a prefix such as {@code docker}. */
+    public static List<ShellWord> command(List<ShellWord> stage) {
+        int prefix = CommandIndex.countIgnoredWords(
+                stage.stream().map(ShellWord::text).toList());
+        return stage.subList(prefix, stage.size());
     }
 
     /** Returns a command line with the same words. */

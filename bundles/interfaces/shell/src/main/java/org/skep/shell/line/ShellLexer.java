@@ -20,7 +20,8 @@ final class ShellLexer {
     private static final Pattern CONTINUATION = Pattern.compile("\\\\[ \t\r]*(\n(?:> )?|\\z)");
 
     private static final Pattern HERE_DOCUMENT =
-            Pattern.compile("<<(?<tabs>-)?[ \t]*(?<quote>['\"]?)(?<name>[\\w.-]++)\\k<quote>(?![^\\s;|&])");
+            Pattern.compile("<<(?<tabs>-)?[ \t]*+(?:(?<quote>['\"])(?<quoted>[^'\"\n]++)\\k<quote>"
+                    + "|(?<escape>\\\\)?(?<name>[\\w.-]++))(?![^\\s;|&<>])");
 
     private final String text;
     private final boolean lenient;
@@ -86,9 +87,10 @@ final class ShellLexer {
     private void readHereDocument() {
         Matcher operator = HERE_DOCUMENT.matcher(text).region(position, text.length());
         if (operator.lookingAt()) {
+            boolean quoted = operator.group("quote") != null;
             HereDocument document = new HereDocument(
-                    operator.group("name"),
-                    !operator.group("quote").isEmpty(),
+                    operator.group(quoted ? "quoted" : "name"),
+                    quoted || operator.group("escape") != null,
                     operator.group("tabs") != null,
                     position);
             openDocuments.add(document);
@@ -118,7 +120,8 @@ final class ShellLexer {
             position = lineEnd < 0 ? text.length() : lineEnd + 1;
             if (document.endsAt(line)) {
                 String lines = body.toString();
-                return new HereDocument.Body(document.literal() ? lines : variables.replace(lines), start, lineStart);
+                return new HereDocument.Body(
+                        document.literal() ? lines : variables.replace(lines), start, lineStart, true);
             }
             body.append(document.unindent(line)).append('\n');
         }
@@ -126,7 +129,7 @@ final class ShellLexer {
             throw SkepException.user(
                     ShellLine.UNCLOSED, "the here-document has no end", "add a line with only " + document.delimiter());
         }
-        return new HereDocument.Body(body.toString(), start, position);
+        return new HereDocument.Body(body.toString(), start, position, false);
     }
 
     /**
@@ -182,7 +185,11 @@ final class ShellLexer {
         if (!lenient) {
             PastedTextCheck.check(text.substring(start, position));
         }
-        return new ShellWord(word.toString(), start, position);
+        return new ShellWord(
+                word.toString(),
+                start,
+                position,
+                text.substring(start, position).contentEquals(word));
     }
 
     /**

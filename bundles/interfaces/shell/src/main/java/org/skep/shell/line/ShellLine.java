@@ -42,12 +42,16 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
     public static ShellLine parse(String text, Variables variables) {
         requireLength(text.length(), text.contains("<<") ? HereDocument.MAX_LENGTH : MAX_LENGTH);
         rejectBinary(text);
+        requireLength(variables.lengthOfValues(text), HereDocument.MAX_LENGTH);
         ShellLine line = parse(text, /* lenient= */ false, variables);
         int documents = line.documents().values().stream()
                 .mapToInt(body -> body.end() - body.start())
                 .sum();
         requireLength(text.length() - documents, MAX_LENGTH);
         for (Pipeline pipeline : line.pipelines()) {
+            if (!variables.equals(Variables.NONE)) {
+                requireLength(pipeline.quoted().length(), MAX_LENGTH);
+            }
             pipeline.stages()
                     .forEach(words -> UnsupportedSyntax.check(
                             words.stream().map(line::raw).toList()));
@@ -55,7 +59,7 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
         return line;
     }
 
-    private static void requireLength(int length, int limit) {
+    private static void requireLength(long length, int limit) {
         if (length > limit) {
             throw syntaxError("the line has " + length + " characters", "at most " + limit + " are accepted");
         }
@@ -153,12 +157,19 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
 
     /** Whether the text ends with a line continuation. */
     public static boolean isContinued(String text) {
-        return errorCode(text).equals(CONTINUED);
+        String code = errorCode(text);
+        // The continuation of an invalid line must not run as a command.
+        return code.equals(CONTINUED)
+                || code.equals(INVALID)
+                        && text.length() <= MAX_LENGTH
+                        && text.stripTrailing().endsWith("\\");
     }
 
     /** Whether the text needs another line, because of a line continuation, a quote or a here-document. */
     public static boolean isIncomplete(String text) {
-        return Set.of(UNCLOSED, CONTINUED).contains(errorCode(text));
+        return errorCode(text).equals(UNCLOSED)
+                || isContinued(text)
+                || !parseLenient(text).documents().values().stream().allMatch(HereDocument.Body::closed);
     }
 
     private static String errorCode(String text) {

@@ -5,5 +5,11 @@ package org.skep.shell.line;
  *
  * @param start the offset of the word's first character in the line
  * @param end the offset after the word's last character
+ * @param literal whether the word was written without quotes, escapes and variables
  */
-public record ShellWord(String text, int start, int end) {}
+public record ShellWord(String text, int start, int end, boolean literal) {
+
+    public ShellWord(String text, int start, int end) {
+        this(text, start, end, end - start == text.length());
+    }
+}

@@ -24,9 +24,9 @@ final class UnsupportedSyntax {
         if (ASSIGNMENT.matcher(first).lookingAt()) {
             throw ShellLine.syntaxError("assignments are not supported", "pass --var NAME=VALUE to a batch file");
         }
-        if (raw.stream().anyMatch(word -> word.startsWith("2>"))) {
+        if (raw.stream().anyMatch(word -> word.startsWith("1>") || word.startsWith("2>"))) {
             throw ShellLine.syntaxError(
-                    "'2>' is not supported: the shell has no redirection", "quote it to use it literally");
+                    "'1>' or '2>' is not supported: the shell has no redirection", "quote it to use it literally");
         }
     }
 }

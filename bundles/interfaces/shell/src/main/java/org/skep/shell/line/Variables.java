@@ -37,17 +37,35 @@ public record Variables(Map<String, String> values) {
     /** Rejects a variable in the quoted command line of {@code watch}, where the value would be parsed again. */
     public void requireNoCommandLine(ShellLine line) {
         for (Pipeline pipeline : line.pipelines()) {
-            List<ShellWord> words = pipeline.stages().get(0);
-            ShellWord last = words.get(words.size() - 1);
-            if (!values.isEmpty()
-                    && words.stream().limit(2).anyMatch(word -> word.text().equals("watch"))
-                    && line.raw(last).contains("${")
-                    && !ShellLine.quote(last.text()).equals(last.text())) {
-                throw ShellLine.syntaxError(
-                        "a quoted command line of watch cannot contain variables",
-                        "pass the command as separate words");
+            for (List<ShellWord> stage : pipeline.stages()) {
+                List<ShellWord> words = Pipeline.command(stage);
+                if (!values.isEmpty()
+                        && isWatchOfOneWord(words)
+                        && line.raw(words.get(words.size() - 1)).contains("${")) {
+                    throw ShellLine.syntaxError(
+                            "a quoted command line of watch cannot contain variables",
+                            "pass the command as separate words");
+                }
             }
         }
+    }
+
+    private static boolean isWatchOfOneWord(List<ShellWord> words) {
+        return words.size() > 1
+                && words.get(0).text().equals("watch")
+                && words.subList(1, words.size() - 1).stream()
+                        .noneMatch(word -> word.text().matches("\\p{L}.*"));
+    }
+
+    /** Returns an upper limit for the text that the variables add. */
+    long lengthOfValues(String text) {
+        return REFERENCE
+                .matcher(text)
+                .results()
+                .filter(reference -> reference.group(1) != null)
+                .mapToLong(
+                        reference -> values.getOrDefault(reference.group(1), "").length())
+                .sum();
     }
 
     /** Replaces the references in a text that has no quotes. */

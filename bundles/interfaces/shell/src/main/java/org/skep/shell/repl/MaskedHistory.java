@@ -19,7 +19,7 @@ final class MaskedHistory extends DefaultHistory {
     @Override
     public void add(Instant time, String line) {
         // Running the masked line again would store the mask as a secret or a config.
-        if (InlineInput.mask(line).equals(line)) {
+        if (InlineInput.maskSuspected(line).equals(line)) {
             super.add(time, mask.apply(line));
         }
     }

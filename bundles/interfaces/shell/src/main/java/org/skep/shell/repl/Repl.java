@@ -21,6 +21,7 @@ import org.jline.widget.AutosuggestionWidgets;
 import org.skep.api.command.StatusSource;
 import org.skep.api.command.StillRunning;
 import org.skep.shell.command.CommandCompleter;
+import org.skep.shell.line.InlineInput;
 import org.skep.shell.run.Shell;
 import org.skep.shell.session.ShellSession;
 import org.slf4j.Logger;
@@ -59,6 +60,7 @@ public final class Repl {
         statusSources = () -> shell.statusSources(session);
         history = new MaskedHistory(shell::mask);
         session.history(history::lines);
+        session.markPrompt();
         reader = new PromptLineReader(terminal);
         reader.setParser(new JLineParser());
         reader.setCompleter((line, parsed, candidates) -> complete(parsed, candidates));
@@ -147,6 +149,10 @@ public final class Repl {
                     session.err()
                             .print("Error: the line is too long to type (at most " + MAX_TYPED_LENGTH
                                     + " characters; put longer ones in a file)\n");
+                } else if (InlineInput.hasPastedValue(line)) {
+                    session.err()
+                            .print("Error: nothing has run, because the lines after the secret command may be its"
+                                    + " value (run the command first, and then paste the value)\n");
                 } else if (!line.isBlank()) {
                     run(line);
                 }

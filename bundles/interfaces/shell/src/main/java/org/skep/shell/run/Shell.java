@@ -22,6 +22,7 @@ import org.skep.shell.audit.AuditEvent;
 import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.builtin.Builtin;
 import org.skep.shell.builtin.Builtins;
+import org.skep.shell.builtin.EchoBuiltin;
 import org.skep.shell.builtin.Interpreter;
 import org.skep.shell.command.BundleCall;
 import org.skep.shell.command.CommandEntry;
@@ -29,6 +30,7 @@ import org.skep.shell.command.CommandIndex;
 import org.skep.shell.command.CommandModel;
 import org.skep.shell.command.CommandProvider;
 import org.skep.shell.filter.PipeFilter;
+import org.skep.shell.line.InlineInput;
 import org.skep.shell.line.Pipeline;
 import org.skep.shell.line.ShellLine;
 import org.skep.shell.line.ShellWord;
@@ -81,7 +83,8 @@ public final class Shell implements Interpreter {
             line = parse(text, variables);
         } catch (SkepException e) {
             renderer.printError(e, session);
-            auditCommand(session, text, USAGE_ERROR, e.code(), Duration.ZERO);
+            String start = text.substring(0, Math.min(text.length(), ShellLine.MAX_LENGTH));
+            auditCommand(session, InlineInput.maskSuspected(start), USAGE_ERROR, e.code(), Duration.ZERO);
             return USAGE_ERROR;
         }
         int status = 0;
@@ -201,7 +204,7 @@ public final class Shell implements Interpreter {
         PreparedPipeline prepared = new PreparedPipeline();
         try {
             for (List<ShellWord> stage : pipeline.stages()) {
-                prepared.add(prepare(stage.stream().map(ShellWord::text).toList(), index, session));
+                prepared.add(prepare(EchoBuiltin.markText(stage), index, session));
             }
             return prepared;
         } catch (RuntimeException | Error e) {

@@ -210,6 +210,16 @@ public final class ShellSession implements Session {
         return state.history.get();
     }
 
+    /** Notes that this session is the {@code swarm>} prompt. */
+    public void markPrompt() {
+        state.prompt = true;
+    }
+
+    @Override
+    public boolean atPrompt() {
+        return state.prompt && state.sourceDepth == 0 && typed();
+    }
+
     /** Sets the reader for prompts. Without a reader, answers are read from standard input. */
     public void setPromptReader(PromptReader reader) {
         state.promptReader = Optional.of(reader);
@@ -342,6 +352,7 @@ public final class ShellSession implements Session {
     /** The state that all copies of a session share. */
     private static final class SharedState {
         private volatile boolean exitRequested;
+        private volatile boolean prompt;
         private int sourceDepth;
         private volatile Supplier<List<String>> history = List::of;
         private volatile Optional<PromptReader> promptReader = Optional.empty();

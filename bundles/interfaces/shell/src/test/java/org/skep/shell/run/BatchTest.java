@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.shell.TestSession;
 import org.skep.shell.TestSession.Result;
+import org.skep.shell.line.InlineInput;
 import org.skep.shell.line.ShellLine;
 
 /** Tests the variables, the here-documents and the check of batch files. */
@@ -46,12 +47,13 @@ class BatchTest {
                 "echo a; echo $V => write $V as ${V}",
                 "echo a; echo ${V:-x} => only the form ${NAME} is supported",
                 "echo a; watch -c 1 \"echo ${V}\" => a quoted command line of watch cannot contain variables",
+                "echo a | sudo watch -c 1 \"echo ${V}\" => a quoted command line of watch cannot contain variables",
                 "echo a || { echo b; echo c; } => '{' is not supported",
                 "echo a; (echo b) => '(' is not supported",
                 "for n in a b; do echo a; done => 'for' is not supported",
                 "echo a; ! echo b => '!' is not supported",
                 "A=1; echo a => assignments are not supported",
-                "echo a 2>/dev/null => '2>' is not supported",
+                "echo a 2>/dev/null => '1>' or '2>' is not supported",
                 "echo a; size - <<< x => '<<' requires a word",
                 "echo a; size - <<EOF => the here-document has no end",
             })
@@ -107,6 +109,12 @@ class BatchTest {
                 "size - <<EOF\nhunter2\nEOF",
                 "size - & <<EOF\nhunter2\nEOF",
                 "nope <<EOF\nhunter2",
+                "size - <<< hunter2",
+                "size - <<\\EOF\nhunter2\nEOF",
+                "size - <<'THE END'\nhunter2\nTHE END",
+                "cat<<EOF\nhunter2\nEOF",
+                "size 'a <<EOF\nhunter2\nEOF",
+                "echo -hunter2 | size -",
             })
     void inputReachesNoLog(String script) throws InterruptedException {
         Result result = batch("-e --keep-going --var V=hunter2", script);
@@ -114,6 +122,35 @@ class BatchTest {
         assertThat(session.auditEvents).hasSizeGreaterThan(1).noneMatch(event -> event.toString()
                 .contains("hunter2"));
         assertThat(result.out() + result.err()).doesNotContain("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node promote alpha | sudo tail", "node promote alpha '| secret '"})
+    void commandCannotHideFromTheAuditLog(String line) throws InterruptedException {
+        session.run(line);
+
+        assertThat(session.auditEvents.get(0).toString()).contains("node promote", "alpha");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xk3q", "--help", "-n", "--"})
+    void valueIsNoFlagOfEcho(String value) throws InterruptedException {
+        assertThat(batch("--var V=" + value, "echo ${V}; echo -n ${V}").out()).isEqualTo(value + "\n" + value);
+    }
+
+    @Test
+    void valuesCannotExceedTheLimitOfALine() throws InterruptedException {
+        assertThat(batch("--var V=" + "x".repeat(60_000), "echo" + " ${V}".repeat(10_000))
+                        .err())
+                .contains("at most");
+    }
+
+    @Test
+    void valueThatIsPastedWithItsCommandIsFound() {
+        assertThat(InlineInput.hasPastedValue("secret create pw -\nhunter2\n")).isTrue();
+        assertThat(InlineInput.hasPastedValue("echo a | secret create pw -\nnode ls"))
+                .isFalse();
+        assertThat(InlineInput.maskSuspected("node ls | awk")).isEqualTo("node ls | awk");
     }
 
     @Test

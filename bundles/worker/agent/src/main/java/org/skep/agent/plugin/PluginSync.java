@@ -1,5 +1,6 @@
 package org.skep.agent.plugin;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -71,14 +72,14 @@ record PluginSync(SwarmBundles bundles, WorkerSession session) {
     /** Installs or updates the plug-in, unless the jar with the desired digest is already installed. */
     private SwarmBundles.State install(SwarmPlugin plugin) throws InterruptedException {
         String digest = plugin.getFile().getDigest();
+        Duration startTimeout = PluginVersions.startTimeout(PluginVersions.current(plugin));
         try {
+            bundles.allowRetry(plugin.getBundle(), startTimeout);
             SwarmBundles.State installed = bundles.present().get(plugin.getBundle());
             if (installed == null || !installed.digest().equals(digest)) {
                 // Download the jar from the manager, and install it.
                 bundles.bring(
-                        digest,
-                        new Download(plugin.getFile(), new ArtifactFetcher(session)).content(),
-                        PluginVersions.startTimeout(PluginVersions.current(plugin)));
+                        digest, new Download(plugin.getFile(), new ArtifactFetcher(session)).content(), startTimeout);
                 LOG.info("Installed plug-in {} {} from the swarm", plugin.getBundle(), plugin.getVersion());
                 installed = bundles.present().get(plugin.getBundle());
             }
