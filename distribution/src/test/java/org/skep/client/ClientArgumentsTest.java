@@ -64,7 +64,7 @@ class ClientArgumentsTest {
         ClientArguments arguments = ClientArguments.parse("--state-dir=/s", "-e", "--keep-going", "-f", "-");
 
         assertThat(arguments.file()).contains("-");
-        assertThat(arguments.batchCommand()).isEqualTo("source --keep-going -e -");
+        assertThat(arguments.batchCommand()).isEqualTo("source -e --keep-going -");
         assertThat(ClientArguments.parse("-ffile").file()).contains("file");
         assertThat(ClientArguments.parse("--file=a=b").file()).contains("a=b");
     }

@@ -13,8 +13,10 @@ class CommandTableTest extends CommandTable {
             ADMIN     node rm, node remove
             ADMIN     node update
             ADMIN     plugin install
+            ADMIN     plugin new
             ADMIN     plugin purge
             ADMIN     plugin rm, plugin remove
+            ADMIN     plugin rollback
             ADMIN     plugin set
             ADMIN     plugin update, plugin upgrade
             ADMIN     swarm backup

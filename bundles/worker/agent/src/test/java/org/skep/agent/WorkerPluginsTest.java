@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
@@ -26,6 +27,7 @@ class WorkerPluginsTest extends WorkerTestBase {
 
     private static final class Bundles implements SwarmBundles {
         final Map<String, State> present = new ConcurrentHashMap<>();
+        final Semaphore start = new Semaphore(1);
         volatile String refusal = "";
 
         @Override
@@ -39,7 +41,9 @@ class WorkerPluginsTest extends WorkerTestBase {
         }
 
         @Override
-        public void bring(String digest, byte[] jar) {
+        public void bring(String digest, byte[] jar) throws InterruptedException {
+            start.acquire();
+            start.release();
             if (!refusal.isEmpty()) {
                 throw SkepException.state("REFUSED", refusal, "");
             }
@@ -105,6 +109,25 @@ class WorkerPluginsTest extends WorkerTestBase {
                 () -> bundles.present.equals(
                         Map.of("a", new SwarmBundles.State(newer.getFile().getDigest(), ""))));
         eventually("the node reports its status", () -> reportedPlugins().equals(List.of(status(newer, ""))));
+    }
+
+    @Test
+    void previousVersionIsNotReportedWhileACancelledUpdateBlocks() throws InterruptedException {
+        registerBundles();
+        SwarmPlugin working = plugin("a", "1");
+        assignPlugins(working);
+        eventually("the plug-in runs", () -> reportedPlugins().equals(List.of(status(working, ""))));
+
+        bundles.start.acquire();
+        assignPlugins(plugin("a", "2"));
+        eventually("the start blocks", bundles.start::hasQueuedThreads);
+        assignPlugins(working);
+        eventually(
+                "no version is reported",
+                () -> reportedPlugins().get(0).getDigest().isEmpty());
+
+        bundles.start.release();
+        eventually("the plug-in runs again", () -> reportedPlugins().equals(List.of(status(working, ""))));
     }
 
     @Test

@@ -23,7 +23,7 @@ public final class FilterOption implements OptionValues {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
-    private Supplier<FilterKeys<?>> completedKeys = FilterKeys::new;
+    private final Supplier<FilterKeys<?>> completedKeys;
 
     /** @param completedKeys the keys for tab completion */
     public FilterOption(Supplier<FilterKeys<?>> completedKeys) {
@@ -32,6 +32,7 @@ public final class FilterOption implements OptionValues {
 
     /** For a command that declares its own filter flag, because the command uses {@code -f} for something else. */
     public FilterOption(List<String> filters, CommandSpec command) {
+        this(FilterKeys::new);
         this.filters = filters;
         this.command = command;
     }

@@ -9,7 +9,7 @@ public final class IfExistsOption {
 
     @Option(
             names = "--if-exists",
-            description = "Do not error if the object does not exist; an ID needs 12 or more characters")
+            description = "Do not error if the object does not exist; an ID needs 6 or more characters")
     private boolean set;
 
     public boolean isSet() {

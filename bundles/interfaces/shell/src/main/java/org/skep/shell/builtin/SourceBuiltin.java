@@ -69,7 +69,7 @@ final class SourceBuiltin implements Builtin {
                 session.out().print("swarm> " + InlineInput.maskSuspected(command.text()) + "\n");
             }
             int status = shell.run(command.text(), variables, scriptSession);
-            boolean continues = status == 0 || keepGoing && !command.mayStartHereDocument();
+            boolean continues = status == 0 || keepGoing && !command.mayStartBlock();
             if (status != 0) {
                 worstStatus.accumulateAndGet(status, Math::max);
                 session.out().flush();
@@ -90,7 +90,7 @@ final class SourceBuiltin implements Builtin {
         forEachCommand(session, command -> {
             List<String> found = shell.check(command.text(), variables, session.withoutInput());
             found.forEach(error -> errors.add(location(command.line()) + ": " + error));
-            if (errors.size() < MAX_ERRORS && (found.isEmpty() || !command.mayStartHereDocument())) {
+            if (errors.size() < MAX_ERRORS && (found.isEmpty() || !command.mayStartBlock())) {
                 return true;
             }
             errors.add("the check stopped at " + location(command.line()));

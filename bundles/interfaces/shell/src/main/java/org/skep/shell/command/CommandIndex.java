@@ -123,7 +123,8 @@ public final class CommandIndex {
     private Optional<String> nearest(List<String> typed, Role role) {
         List<String> names = new ArrayList<>(nextWords(List.of(), role));
         byName.forEach((name, entry) -> {
-            if (role.includes(entry.role())) {
+            // Any single character is near to an alias such as "?".
+            if (role.includes(entry.role()) && name.length() > 1) {
                 names.add(name);
             }
         });

@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
 /** Reads the commands of a batch file, each with its continuation lines and here-documents. */
 public final class BatchReader {
 
+    private static final Pattern BLOCK_START =
+            Pattern.compile("\\s*+(?:if|for|while|until|case|function|[{(])(?:\\s|$)");
     private static final Pattern UNPARSED_OPERATOR = Pattern.compile("(?<!<)<<-? *+['\"\\\\]?[A-Za-z_]");
 
     private final LineInput lines;
@@ -16,10 +18,11 @@ public final class BatchReader {
     /** @param line the number of the command's first line */
     public record Command(String text, int line) {
 
-        /** Whether the next lines may be a here-document that was not recognized, and so must not run. */
-        public boolean mayStartHereDocument() {
-            return UNPARSED_OPERATOR.matcher(text).find()
-                    && ShellLine.parseLenient(text).documents().isEmpty();
+        /** Whether the next lines may be an unsupported block or here-document, and so must not run. */
+        public boolean mayStartBlock() {
+            return BLOCK_START.matcher(text).lookingAt()
+                    || UNPARSED_OPERATOR.matcher(text).find()
+                            && ShellLine.parseLenient(text).documents().isEmpty();
         }
     }
 

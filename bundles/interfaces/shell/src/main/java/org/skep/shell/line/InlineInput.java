@@ -2,6 +2,7 @@ package org.skep.shell.line;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.api.text.Secrecy;
@@ -15,9 +16,7 @@ public final class InlineInput {
             "^(?:echo )?+(?<piped>[^\n]*?) ?(?<!\\|)\\| *+(?:(?:sudo|docker|skep) ++)*+secret |<<< *+(?<string>[^\n]*)",
             Pattern.MULTILINE);
 
-    private static final Pattern PASTED_VALUE = Pattern.compile(
-            "^(?:[^\\s|]++ ){0,2}?secret (?:create|update) [^\n]* - *+\n\\s*+(?<value>\\S[\\s\\S]*+)",
-            Pattern.MULTILINE);
+    private static final Pattern INPUT_ARGUMENT = Pattern.compile("-|.*=-|--password-stdin");
 
     private InlineInput() {}
 
@@ -37,16 +36,35 @@ public final class InlineInput {
             String group = value.group("piped") != null ? "piped" : "string";
             hidden.set(value.start(group), value.end(group));
         }
-        Matcher pasted = PASTED_VALUE.matcher(text);
-        if (pasted.find()) {
-            hidden.set(pasted.start("value"), text.length());
-        }
+        findPastedValue(text).ifPresent(start -> hidden.set(start, text.length()));
         return replace(text, hidden);
     }
 
-    /** Whether more lines follow a command that would read a secret from the terminal. */
+    /** Whether more lines follow a command that would read the terminal. */
     public static boolean hasPastedValue(String text) {
-        return PASTED_VALUE.matcher(mask(text)).find();
+        return findPastedValue(text).isPresent();
+    }
+
+    /** Whether a command of the line would read the terminal. */
+    public static boolean readsTerminal(String text) {
+        return ShellLine.parseLenient(text).pipelines().stream().anyMatch(InlineInput::readsTerminal);
+    }
+
+    private static boolean readsTerminal(Pipeline pipeline) {
+        List<ShellWord> words = Pipeline.command(pipeline.stages().get(0));
+        return pipeline.input().isEmpty()
+                && !words.isEmpty()
+                && !words.get(0).text().equals("echo")
+                && words.stream()
+                        .anyMatch(word -> INPUT_ARGUMENT.matcher(word.text()).matches());
+    }
+
+    private static Optional<Integer> findPastedValue(String text) {
+        return ShellLine.parseLenient(text).pipelines().stream()
+                .filter(InlineInput::readsTerminal)
+                .findFirst()
+                .map(pipeline -> text.indexOf('\n', pipeline.end()) + 1)
+                .filter(start -> start > 0 && !text.substring(start).isBlank());
     }
 
     private static BitSet findParsed(String text) {
@@ -61,13 +79,14 @@ public final class InlineInput {
             if (pipeline.stages().size() < 2 || source.isEmpty()) {
                 continue;
             }
-            String receiver = Pipeline.command(pipeline.stages().get(1)).stream()
-                    .findFirst()
+            List<String> receivers = pipeline.stages().stream()
+                    .skip(1)
+                    .flatMap(stage -> Pipeline.command(stage).stream().limit(1))
                     .map(ShellWord::text)
-                    .orElse("");
+                    .toList();
             int kept = source.get(0).text().matches("echo|printf") ? 1 : 0;
             if (kept < source.size()
-                    && (kept == 1 ? !PipeFilter.NAMES.contains(receiver) : receiver.equals("secret"))) {
+                    && (kept == 1 ? !PipeFilter.NAMES.containsAll(receivers) : receivers.contains("secret"))) {
                 hidden.set(
                         source.get(kept).start(), source.get(source.size() - 1).end());
             }

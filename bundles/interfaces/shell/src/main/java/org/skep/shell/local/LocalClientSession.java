@@ -135,10 +135,10 @@ final class LocalClientSession {
         return opened;
     }
 
-    private void runWithBusyStatus(String text, ShellSession shellSession) throws InterruptedException {
+    private int runWithBusyStatus(String text, ShellSession shellSession) throws InterruptedException {
         sender.send(Frames.BUSY, "1");
         try {
-            shell.run(text, shellSession);
+            return shell.run(text, shellSession);
         } finally {
             sender.send(Frames.BUSY, "0");
         }

@@ -151,8 +151,8 @@ public final class Repl {
                                     + " characters; put longer ones in a file)\n");
                 } else if (InlineInput.hasPastedValue(line)) {
                     session.err()
-                            .print("Error: nothing has run, because the lines after the secret command may be its"
-                                    + " value (run the command first, and then paste the value)\n");
+                            .print("Error: nothing has run, because the lines after a command may be its input"
+                                    + " (run the command first, and then paste the input)\n");
                 } else if (!line.isBlank()) {
                     run(line);
                 }
@@ -173,7 +173,9 @@ public final class Repl {
             thread.interrupt();
         });
         try {
-            runner.run(line);
+            if (runner.run(line) != 0 && InlineInput.readsTerminal(line)) {
+                discardPendingInput();
+            }
         } catch (InterruptedException e) {
             session.err().print(StillRunning.message(e) + "\n");
         } finally {
@@ -183,9 +185,25 @@ public final class Repl {
         }
     }
 
-    /** Runs a command line. */
+    /** A value that was pasted with a command that has failed must not run as a command. */
+    private void discardPendingInput() {
+        try {
+            NonBlockingReader keys = terminal.reader();
+            boolean discarded = false;
+            while (keys.peek(TerminalPromptReader.PASTE_GAP_MILLIS) >= 0) {
+                discarded = keys.read() >= 0;
+            }
+            if (discarded) {
+                session.err().print("The text that followed the command was discarded.\n");
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot read the terminal", e);
+        }
+    }
+
+    /** Runs a command line, and returns its exit status. */
     public interface LineRunner {
-        void run(String line) throws InterruptedException;
+        int run(String line) throws InterruptedException;
     }
 
     private static String abbreviate(String text, int width) {

@@ -30,7 +30,7 @@ public record TerminalPromptReader(Terminal terminal) implements PromptReader {
     private static final int MAX_INPUT_LENGTH = 8 << 20;
 
     /** A line that follows within this time is part of a pasted block, if the terminal does not mark pastes. */
-    private static final int PASTE_GAP_MILLIS = 200;
+    static final int PASTE_GAP_MILLIS = 200;
 
     @Override
     public String readHidden(String question) throws InterruptedException {

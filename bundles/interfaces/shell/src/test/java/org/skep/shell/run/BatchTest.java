@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,6 +116,8 @@ class BatchTest {
                 "cat<<EOF\nhunter2\nEOF",
                 "size 'a <<EOF\nhunter2\nEOF",
                 "echo -hunter2 | size -",
+                "echo hunter2 | head -1 | size -",
+                "if false; then\necho hunter2\nfi",
             })
     void inputReachesNoLog(String script) throws InterruptedException {
         Result result = batch("-e --keep-going --var V=hunter2", script);
@@ -147,7 +150,14 @@ class BatchTest {
 
     @Test
     void valueThatIsPastedWithItsCommandIsFound() {
-        assertThat(InlineInput.hasPastedValue("secret create pw -\nhunter2\n")).isTrue();
+        assertThat(List.of(
+                        "secret create pw -",
+                        "secret create pw - # db",
+                        "secret create pw - -l a=b",
+                        "login --password-stdin"))
+                .allSatisfy(command -> assertThat(InlineInput.maskSuspected(command + "\nhunter2\n"))
+                        .isEqualTo(command + "\n***"))
+                .allMatch(command -> InlineInput.hasPastedValue(command + "\nhunter2"));
         assertThat(InlineInput.hasPastedValue("echo a | secret create pw -\nnode ls"))
                 .isFalse();
         assertThat(InlineInput.maskSuspected("node ls | awk")).isEqualTo("node ls | awk");

@@ -185,6 +185,9 @@ class SshPromptTest extends SshServerSetup {
             answer(channel, out, "print", "Ctrl-D", "a:\r  'b\\\r\u0004", "A:/  'B\\/");
             answer(channel, out, "print", "Ctrl-D", "last\u0004", "LAST/");
 
+            type(channel, "size --wrong -\rhunter2\r");
+            eventually("the value is discarded", () -> text(out).contains("was discarded"));
+
             type(channel, "echo hunter2 | print --hidden\r\u0004");
             channel.waitFor(EnumSet.of(ClientChannelEvent.CLOSED), Duration.ofMinutes(1));
             assertThat(text(out)).contains("[HUNTER2/]");

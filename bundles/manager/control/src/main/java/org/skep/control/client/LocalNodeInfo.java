@@ -121,6 +121,13 @@ public final class LocalNodeInfo {
                 "this node is not a swarm manager",
                 membership.get().isEmpty()
                         ? "use \"swarm init\" or \"swarm join\" to make it one"
-                        : "run this on a manager, or promote this node");
+                        : "run this on a manager, or promote this node" + knownManager());
+    }
+
+    private String knownManager() {
+        return swarm.get()
+                .flatMap(node -> node.membership().managers().stream().findFirst())
+                .map(manager -> "; " + manager.host() + " is a manager")
+                .orElse("");
     }
 }

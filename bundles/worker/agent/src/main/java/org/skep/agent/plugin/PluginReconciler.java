@@ -2,7 +2,9 @@ package org.skep.agent.plugin;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
+import java.util.stream.Collectors;
 import org.skep.agent.support.RetryingReconciler;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
@@ -40,6 +42,14 @@ public final class PluginReconciler {
     /** @param onStateChange called when {@link #state} changes */
     public void setDesired(List<SwarmPlugin> plugins, WorkerSession session, Runnable onStateChange) {
         reconciler.setDesired(plugins, session, onStateChange);
+        // A version that is being replaced must not count as running, because its update may be cancelled.
+        Set<String> digests =
+                plugins.stream().map(plugin -> plugin.getFile().getDigest()).collect(Collectors.toSet());
+        reconciler.setInterimStatus(state().stream()
+                .map(status -> digests.contains(status.getDigest())
+                        ? status
+                        : status.toBuilder().clearDigest().build())
+                .toList());
     }
 
     public void onSessionLost() {

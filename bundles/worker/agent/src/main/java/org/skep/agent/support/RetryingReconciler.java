@@ -78,6 +78,14 @@ public final class RetryingReconciler<W, S> {
         reconcile();
     }
 
+    /** Replaces the status until the next attempt for the current desired state has ended. */
+    public void setInterimStatus(S interim) {
+        if (!interim.equals(status)) {
+            status = interim;
+            target.ifPresent(current -> current.onStatusChange().run());
+        }
+    }
+
     /** Stops reconciling until the next session sends a desired state. The local state is unchanged. */
     public void onSessionLost() {
         target = Optional.empty();
