@@ -146,7 +146,8 @@ class PluginProjectIT {
                 """.formatted(projects.stream()
                 .map(project -> "<module>" + project + "</module>")
                 .collect(Collectors.joining())));
-        String quickStart = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+        // The inherited MAVEN_OPTS may already select a garbage collector.
+        String quickStart = "-XX:TieredStopAtLevel=1";
         List<String> command = new ArrayList<>(List.of(
                 Distribution.sources().resolve("mvnw").toString(),
                 "-B",

@@ -14,12 +14,10 @@ import org.skep.api.SkepException;
 import org.skep.api.command.Role;
 import org.skep.api.command.StackScope;
 import org.skep.api.command.Suggestions;
+import org.skep.shell.line.Pipeline;
 
 /** A snapshot of the available commands, indexed by name and alias. */
 public final class CommandIndex {
-
-    /** Program names that users type from habit, and prompts that are pasted along with a command. */
-    private static final Set<String> IGNORED_PREFIXES = Set.of("docker", "skep", "swarmctl", "sudo", "$", "swarm>");
 
     private final Map<String, CommandEntry> byName = new TreeMap<>();
 
@@ -49,23 +47,14 @@ public final class CommandIndex {
                 : this;
     }
 
-    /** Counts the leading words to skip, such as {@code docker} or {@code sudo}. */
-    public static int countIgnoredWords(List<String> words) {
-        int count = 0;
-        while (count < words.size() && IGNORED_PREFIXES.contains(words.get(count))) {
-            count++;
-        }
-        return count;
-    }
-
     private static List<String> normalize(List<String> words) {
-        return ComposeArguments.of(words.subList(countIgnoredWords(words), words.size()))
+        return ComposeArguments.of(words.subList(Pipeline.countIgnoredWords(words), words.size()))
                 .words();
     }
 
     /** Finds the command that the first words name. The longest match wins. */
     public Optional<Match> match(List<String> words) {
-        int skipped = countIgnoredWords(words);
+        int skipped = Pipeline.countIgnoredWords(words);
         ComposeArguments composeArguments = ComposeArguments.of(words.subList(skipped, words.size()));
         for (int length = Math.min(composeArguments.words().size(), 4); length > 0; length--) {
             CommandEntry entry =

@@ -2,8 +2,8 @@ package org.skep.shell.line;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
-import org.skep.shell.command.CommandIndex;
 
 /**
  * Commands connected by pipes.
@@ -13,6 +13,9 @@ import org.skep.shell.command.CommandIndex;
  * @param input the here-document that the first command reads
  */
 public record Pipeline(Condition condition, List<List<ShellWord>> stages, Optional<String> input) {
+
+    /** Program names that users type from habit, and prompts that are pasted along with a command. */
+    private static final Set<String> IGNORED_PREFIXES = Set.of("docker", "skep", "swarmctl", "sudo", "$", "swarm>");
 
     public Pipeline {
         stages = List.copyOf(stages);
@@ -28,10 +31,18 @@ public record Pipeline(Condition condition, List<List<ShellWord>> stages, Option
         AFTER_FAILURE
     }
 
+    /** Counts the leading words to skip, such as {@code docker} or {@code sudo}. */
+    public static int countIgnoredWords(List<String> words) {
+        int count = 0;
+        while (count < words.size() && IGNORED_PREFIXES.contains(words.get(count))) {
+            count++;
+        }
+        return count;
+    }
+
     /** Returns the words of a stage without a prefix such as {@code docker}. */
     public static List<ShellWord> command(List<ShellWord> stage) {
-        int prefix = CommandIndex.countIgnoredWords(
-                stage.stream().map(ShellWord::text).toList());
+        int prefix = countIgnoredWords(stage.stream().map(ShellWord::text).toList());
         return stage.subList(prefix, stage.size());
     }
 

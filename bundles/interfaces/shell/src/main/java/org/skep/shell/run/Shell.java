@@ -214,7 +214,7 @@ public final class Shell implements Interpreter {
     }
 
     private PreparedStage prepare(List<String> typed, CommandIndex index, ShellSession session) {
-        List<String> words = typed.subList(CommandIndex.countIgnoredWords(typed), typed.size());
+        List<String> words = typed.subList(Pipeline.countIgnoredWords(typed), typed.size());
         if (words.equals(List.of("--version")) || words.equals(List.of("-v"))) {
             words = VERSION_COMMAND;
         }
@@ -275,7 +275,7 @@ public final class Shell implements Interpreter {
 
     @Override
     public String help(List<String> typed, boolean all, ShellSession session) {
-        List<String> words = typed.subList(CommandIndex.countIgnoredWords(typed), typed.size());
+        List<String> words = typed.subList(Pipeline.countIgnoredWords(typed), typed.size());
         CommandIndex index = commandIndex(session);
         if (words.isEmpty()) {
             return CommandListing.overview(index, all, session);
