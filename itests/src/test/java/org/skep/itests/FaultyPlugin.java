@@ -22,26 +22,8 @@ public record FaultyPlugin(Path directory) {
      * @param fault {@code none}, {@code unnamed}, {@code waits}, {@code throws when used}, or a fault of {@link FaultyDriver}
      */
     public String jar(int version, String fault) {
-        Manifest manifest = new Manifest();
-        Attributes headers = manifest.getMainAttributes();
-        headers.putValue("Manifest-Version", "1.0");
-        headers.putValue("Bundle-ManifestVersion", "2");
-        headers.putValue("Bundle-SymbolicName", BUNDLE);
-        headers.putValue("Bundle-Version", version + ".0.0");
-        headers.putValue("Import-Package", "org.skep.api.node,org.skep.api.volume");
-        headers.putValue("Service-Component", "component.xml");
-        String classFile = FaultyDriver.class.getName().replace('.', '/') + ".class";
-        Path jar = directory.resolve("faulty-" + version + ".jar");
-        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
-                InputStream code = FaultyDriver.class.getResourceAsStream("/" + classFile)) {
-            out.putNextEntry(new JarEntry(classFile));
-            code.transferTo(out);
-            out.putNextEntry(new JarEntry("component.xml"));
-            out.write(component(fault).getBytes(StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return jar.toString();
+        return new ComponentJar(BUNDLE, version, "org.skep.api.node,org.skep.api.volume", FaultyDriver.class, component(fault))
+                .write(directory.resolve("faulty-" + version + ".jar"));
     }
 
     private static String component(String fault) {

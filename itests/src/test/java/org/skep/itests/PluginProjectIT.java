@@ -73,7 +73,7 @@ class PluginProjectIT {
                 "sleep",
                 "1000");
         assertThat(node.stateDir().resolve("my-volume-volumes/data")).isDirectory();
-        await("the controller stores its count").atMost(Duration.ofSeconds(60)).until(() -> node.skep(
+        await("the controller stores the image").atMost(Duration.ofSeconds(60)).until(() -> node.skep(
                         "plugin", "ps", "org.example.my-controller")
                 .out()
                 .contains("Resources: "));

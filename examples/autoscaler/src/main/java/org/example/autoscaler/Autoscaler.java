@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.Component;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.TaskUsage;
 import org.skep.api.swarm.Controller;
+import org.skep.api.swarm.Index;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
@@ -23,6 +24,9 @@ import org.skep.api.swarm.Topic;
 /** Measures and scales the services that have the option {@code --autoscale}. */
 @Component
 public final class Autoscaler implements Controller {
+
+    private static final Index<ServiceInfo> SCALED =
+            Index.matching(service -> service.definition().option(AutoscaleExtension.OPTION).isPresent());
 
     private final Map<String, Recommender> recommenders = new HashMap<>();
 
@@ -45,9 +49,7 @@ public final class Autoscaler implements Controller {
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         SwarmView view = swarm.view();
         Instant now = swarm.now().truncatedTo(ChronoUnit.SECONDS);
-        List<ServiceInfo> services = view.services().stream()
-                .filter(service -> service.definition().option(AutoscaleExtension.OPTION).isPresent())
-                .toList();
+        List<ServiceInfo> services = view.servicesBy(SCALED).stream().toList();
         List<String> ids = services.stream().map(ServiceInfo::id).toList();
         recommenders.keySet().retainAll(ids);
         swarm.update(tx -> tx.resources(Status.TYPE).stream()

@@ -2,7 +2,11 @@ package org.skep.itests.bench;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 import org.skep.itests.peer.OrchestratorDriver;
@@ -113,28 +117,24 @@ public final class ClusterBench extends MultiHostBench {
     }
 
     private void measureIdle() {
-        // Managers write store.db 10 seconds after a change. That work belongs to the previous step.
-        pause(Duration.ofSeconds(15));
-        double memory = 0;
-        double ticks = 0;
-        for (VirtualHost host : hosts.all()) {
-            memory += orchestrator.processes(host).stream()
-                    .mapToLong(ClusterBench::residentKilobytes)
-                    .sum();
-            ticks -= orchestrator.processes(host).stream()
-                    .mapToLong(ClusterBench::cpuTicks)
-                    .sum();
-        }
-        int seconds = rounds == 1 ? 5 : 30;
+        // Meanwhile, the managers write store.db, the JIT compiler ends its work, and unused threads end.
+        pause(quick ? Duration.ofSeconds(15) : Duration.ofMinutes(5));
+        Map<String, List<VirtualHost>> roles = new TreeMap<>(Map.of("manager", hosts.all().subList(0, 3), "worker", List.of(hosts.get(4))));
+        Map<String, Double> ticks = new HashMap<>();
+        roles.forEach((role, members) -> ticks.put(role, mean(members, ClusterBench::cpuTicks)));
+        int seconds = quick ? 5 : 60;
         pause(Duration.ofSeconds(seconds));
-        for (VirtualHost host : hosts.all()) {
-            ticks += orchestrator.processes(host).stream()
-                    .mapToLong(ClusterBench::cpuTicks)
-                    .sum();
-        }
-        int count = hosts.all().size();
-        recordResult("memory per idle node", "MiB", memory / 1024 / count);
-        recordResult("CPU per idle node", "% of a core", ticks / TICKS_PER_SECOND / seconds / count * 100);
+        roles.forEach((role, members) -> {
+            double used = mean(members, ClusterBench::cpuTicks) - ticks.get(role);
+            recordResult("CPU per idle " + role, "% of a core", used / TICKS_PER_SECOND / seconds * 100);
+            recordResult("memory per idle " + role, "MiB", mean(members, pid -> status(pid, "VmRSS")) / 1024);
+            recordResult("threads per idle " + role, "", mean(members, pid -> status(pid, "Threads")));
+        });
+    }
+
+    /** Adds up the processes of each host, and returns the mean of the hosts. */
+    private double mean(List<VirtualHost> members, ToLongFunction<Long> ofProcess) {
+        return members.stream().mapToLong(host -> orchestrator.processes(host).stream().mapToLong(ofProcess).sum()).average().orElseThrow();
     }
 
     private void measureWorkerFailure(VirtualHost first, VirtualHost worker) {
@@ -185,10 +185,10 @@ public final class ClusterBench extends MultiHostBench {
         recordResult("leader lost, until its tasks run elsewhere", "s", median(moves));
     }
 
-    private static long residentKilobytes(long pid) {
+    private static long status(long pid, String field) {
         return read("/proc/" + pid + "/status")
                 .lines()
-                .filter(line -> line.startsWith("VmRSS"))
+                .filter(line -> line.startsWith(field + ":"))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                 .findFirst()
                 .orElseThrow();

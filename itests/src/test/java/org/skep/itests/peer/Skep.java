@@ -43,7 +43,7 @@ public final class Skep extends OrchestratorDriver {
     public void writeMany(VirtualHost via, String prefix, int sessions, int writesPerSession) {
         ParallelSessions.run(sessions, session -> {
             String lines = IntStream.range(0, writesPerSession)
-                    .mapToObj(i -> "volume create %s-%d-%d%n".formatted(prefix, session, i))
+                    .mapToObj(i -> "echo -n x | config create %s-%d-%d -%n".formatted(prefix, session, i))
                     .collect(Collectors.joining());
             via.run(
                             lines.getBytes(StandardCharsets.UTF_8),

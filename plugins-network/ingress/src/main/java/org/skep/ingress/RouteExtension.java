@@ -16,6 +16,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.monitor.History;
 import org.skep.api.monitor.Unit;
+import org.skep.api.swarm.Index;
 import org.skep.api.swarm.LimitedChange;
 import org.skep.api.swarm.ReleaseInfo;
 import org.skep.api.swarm.ServiceDefinition;
@@ -43,6 +44,8 @@ import org.skep.ingress.text.Texts;
 public final class RouteExtension implements ServiceExtension {
 
     private static final ServiceOption CANARY = ServiceOption.value("update.canary", "COUNT", "");
+    private static final Index<ServiceDefinition> ROUTED =
+            Index.matching(service -> service.option(Route.OPTION).isPresent());
 
     private final Swarm swarm;
     private final TargetProbe probe;
@@ -93,8 +96,7 @@ public final class RouteExtension implements ServiceExtension {
         // The change that removes the last route may publish the ports. The first route is checked by validate.
         boolean keepsRoutes = ProxySettings.of(view).isPresent()
                 && (IngressSettings.dashboard(view).isPresent()
-                        || services.stream().anyMatch(service -> service.option(Route.OPTION)
-                                .isPresent()));
+                        || ROUTED.on(services).stream().findAny().isPresent());
         Map<Integer, String> ports = new HashMap<>();
         if (keepsRoutes) {
             IngressSettings.ports(view).forEach(port -> ports.put(port, "HTTP routes"));

@@ -4,13 +4,17 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.api.swarm.Index;
 import org.skep.api.swarm.SecretReferences;
 import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.ServiceDefinition;
+import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.ingress.certificate.HostCertificate;
@@ -26,6 +30,13 @@ import org.skep.ingress.text.Texts;
 /** Declares the password lists and certificates that routes and settings refer to. */
 @Component
 public final class RouteSecrets implements SecretReferences {
+    private static final Index<ServiceInfo> BY_SECRET = Index.of(service -> Stream.concat(
+                    service.servingDefinitions().stream(), Stream.of(service.definition()))
+            .flatMap(definition -> RouteTable.parse(definition).stream())
+            .flatMap(route -> Stream.of(
+                    route.options().authSecret(), route.tls().map(Tls::secret).orElse("")))
+            .filter(secret -> !secret.isEmpty()));
+
     private final Swarm swarm;
 
     @Activate
@@ -40,6 +51,17 @@ public final class RouteSecrets implements SecretReferences {
                         uses(route, "route " + route.address() + " of service " + service.name()),
                         sharedCertificate(route.host(), service).stream()))
                 .toList();
+    }
+
+    @Override
+    public Optional<Set<String>> findServices(String secret) {
+        SwarmView view = swarm.localView();
+        return Optional.of(Stream.concat(
+                        view.servicesBy(BY_SECRET).get(secret).map(ServiceInfo::name),
+                        view.resourcesBy(Site.TYPE, Site.BY_TLS_SECRET)
+                                .get(secret)
+                                .flatMap(site -> site.tlsDependents().stream()))
+                .collect(Collectors.toSet()));
     }
 
     @Override

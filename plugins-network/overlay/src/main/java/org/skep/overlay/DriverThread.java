@@ -11,6 +11,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.RuntimeDriver;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,11 +21,7 @@ final class DriverThread {
     private static final Logger LOG = LoggerFactory.getLogger(DriverThread.class);
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
-    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread worker = new Thread(task, "overlay-networks");
-        worker.setDaemon(true);
-        return worker;
-    });
+    private final ScheduledThreadPoolExecutor executor = Threads.scheduler("overlay-networks");
 
     /** Work that was scheduled before {@link #start}, in order. */
     private final List<Runnable> pending = new ArrayList<>();
@@ -32,7 +29,6 @@ final class DriverThread {
     private boolean started;
 
     DriverThread() {
-        executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.skep.api.SkepException;
 import org.skep.api.check.Check;
 import org.skep.api.check.Finding;
+import org.skep.api.util.Threads;
 
 /** Runs checks in parallel, and turns their failures and timeouts into findings. */
 public final class CheckRunner {
@@ -51,11 +51,7 @@ public final class CheckRunner {
 
     /** The threads are daemon threads, because a check may ignore the interrupt. */
     static ExecutorService newThreads() {
-        return Executors.newCachedThreadPool(task -> {
-            Thread thread = new Thread(task, "skep-doctor");
-            thread.setDaemon(true);
-            return thread;
-        });
+        return Threads.unboundedPool("skep-doctor");
     }
 
     private static List<Finding> findings(Future<List<Finding>> run, Duration timeout) throws InterruptedException {

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.osgi.service.component.annotations.Activate;
@@ -16,6 +15,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.StateCipher;
+import org.skep.api.util.Threads;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.protocol.control.ControlGrpc;
@@ -41,11 +41,7 @@ public final class EventHistoryWriter {
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
 
     private final EventHistory history;
-    private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread thread = new Thread(work, "skep-event-history");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService executor = Threads.scheduler("skep-event-history");
 
     @Activate
     public EventHistoryWriter(

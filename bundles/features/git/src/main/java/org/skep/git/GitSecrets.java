@@ -1,6 +1,8 @@
 package org.skep.git;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -16,6 +18,11 @@ public final class GitSecrets implements SecretReferences {
     @Activate
     public GitSecrets(@Reference Swarm swarm) {
         this.swarm = swarm;
+    }
+
+    @Override
+    public Optional<Set<String>> findServices(String secret) {
+        return Optional.of(Set.of());
     }
 
     @Override

@@ -7,7 +7,6 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.osgi.service.component.annotations.Activate;
@@ -20,6 +19,7 @@ import org.skep.api.node.SwarmMembership;
 import org.skep.api.swarm.NodeInfo;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,8 +43,7 @@ public final class HistoryReplicator {
     private final NodeQueries queries;
     private final String nodeId;
     private final Map<String, Instant> copiedUntil = new HashMap<>();
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(work -> new Thread(work, "skep-history"));
+    private final ScheduledExecutorService thread = Threads.scheduler("skep-history");
 
     @Activate
     public HistoryReplicator(

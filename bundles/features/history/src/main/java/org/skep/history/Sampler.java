@@ -21,6 +21,7 @@ import org.skep.api.monitor.SeriesSource;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.Topic;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,11 +36,7 @@ public final class Sampler implements Controller {
     private final Set<SeriesSource> sources = ConcurrentHashMap.newKeySet();
     private final Set<SeriesSource> busy = ConcurrentHashMap.newKeySet();
     private final Set<SeriesSource> failing = ConcurrentHashMap.newKeySet();
-    private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
-        Thread thread = new Thread(work, "skep-history-source");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService threads = Threads.unboundedPool("skep-history-source");
 
     @Activate
     public Sampler(@Reference LocalHistory history) {

@@ -1,17 +1,29 @@
 package org.skep.jobs;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.swarm.Index;
 import org.skep.api.swarm.RunInfo;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmChanges;
 import org.skep.api.swarm.SwarmView;
 
 /** A scheduled or on-demand job, with the stored state of its schedule. */
 record Job(ServiceInfo service, ScheduleState state) {
+
+    private static final Index<ServiceInfo> ON_DEMAND = Index.matching(Job::isOnDemand);
+
+    /** Returns the IDs of the services whose definition, runs or schedule state have changed. */
+    static List<String> changed(SwarmChanges changes) {
+        return Stream.concat(changes.serviceIds().stream(), changes.resourceNames(ScheduleState.TYPE).stream())
+                .toList();
+    }
 
     static Optional<Job> find(SwarmView view, String serviceId) {
         return view.service(serviceId).filter(Job::isOnDemand).map(service -> of(view, service));
@@ -19,8 +31,8 @@ record Job(ServiceInfo service, ScheduleState state) {
 
     /** Returns all jobs, sorted by name. */
     static List<Job> all(SwarmView view) {
-        return view.services().stream()
-                .filter(Job::isOnDemand)
+        return view.servicesBy(ON_DEMAND).stream()
+                .sorted(Comparator.comparing(ServiceInfo::name))
                 .map(service -> of(view, service))
                 .toList();
     }

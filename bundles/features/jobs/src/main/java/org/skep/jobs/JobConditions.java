@@ -8,8 +8,10 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.alert.Condition;
 import org.skep.api.alert.ConditionSource;
+import org.skep.api.alert.ConditionTracker;
 import org.skep.api.alert.Severity;
 import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmView;
 
 /** Reports scheduled jobs that do not start. The alerts plug-in itself reports failed runs. */
 @Component(service = ConditionSource.class)
@@ -19,6 +21,7 @@ public final class JobConditions implements ConditionSource {
     private static final Duration DELAY = Duration.ofMinutes(5);
 
     private final Swarm swarm;
+    private final ConditionTracker tracker = new ConditionTracker(Job::changed);
 
     @Activate
     public JobConditions(@Reference Swarm swarm) {
@@ -32,9 +35,13 @@ public final class JobConditions implements ConditionSource {
 
     @Override
     public List<Condition> conditions() {
-        return Job.allLocal(swarm).stream()
-                .flatMap(job -> problem(job).map(cause -> condition(job, cause)).stream())
-                .toList();
+        SwarmView view = swarm.localView();
+        return tracker.conditions(view, swarm.now(), (id, found) -> {
+            Job.find(view, id)
+                    .flatMap(job -> problem(job).map(cause -> condition(job, cause)))
+                    .ifPresent(found);
+            return Optional.empty();
+        });
     }
 
     private static Optional<String> problem(Job job) {

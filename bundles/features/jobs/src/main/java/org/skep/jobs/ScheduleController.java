@@ -2,13 +2,13 @@ package org.skep.jobs;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -17,10 +17,10 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.schedule.Schedules;
 import org.skep.api.swarm.Controller;
-import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
+import org.skep.api.swarm.WorkQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +36,7 @@ public final class ScheduleController implements Controller {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
     private final Schedules schedules;
+    private final WorkQueue queue = new WorkQueue(Job::changed);
 
     /** The last logged error by service ID, so that a lasting error is logged once. */
     private final Map<String, String> loggedErrors = new HashMap<>();
@@ -60,22 +61,25 @@ public final class ScheduleController implements Controller {
         // The view only selects the jobs. Each transaction reads its job again.
         SwarmView view = swarm.localView();
         Instant now = swarm.now();
-        Instant wakeUp = now.plus(MAX_DELAY);
-        List<Job> jobs = Job.all(view);
-        for (Job job : jobs) {
-            Instant next = nextAction(job, now).orElse(Instant.MAX);
-            if (!next.isAfter(now)) {
-                // A successful change causes another call, which computes the job's next action.
-                next = tryUpdate(swarm, job) ? Instant.MAX : swarm.now().plus(RETRY_DELAY);
-            }
-            if (next.isBefore(wakeUp)) {
-                wakeUp = next;
-            }
+        return queue.process(view, now, id -> reconcile(swarm, view, id, now))
+                .map(delay -> Collections.min(List.of(delay, MAX_DELAY)));
+    }
+
+    private Optional<Instant> reconcile(Swarm swarm, SwarmView view, String id, Instant now)
+            throws InterruptedException {
+        Optional<Job> job = Job.find(view, id);
+        if (job.isEmpty()) {
+            loggedErrors.remove(id);
+            deleteState(swarm, view, id);
+            return Optional.empty();
         }
-        Set<String> jobIds = jobs.stream().map(Job::id).collect(Collectors.toSet());
-        loggedErrors.keySet().retainAll(jobIds);
-        deleteUnusedStates(swarm, view, jobIds);
-        return Optional.of(Duration.between(swarm.now(), wakeUp));
+        Optional<Instant> next = nextAction(job.get(), now);
+        if (next.isEmpty() || next.get().isAfter(now)) {
+            return next;
+        }
+        // A successful change causes another call, which computes the job's next action.
+        tryUpdate(swarm, job.get());
+        return Optional.of(swarm.now().plus(RETRY_DELAY));
     }
 
     private static Optional<Instant> nextAction(Job job, Instant now) {
@@ -86,15 +90,14 @@ public final class ScheduleController implements Controller {
         return Stream.concat(job.nextDue().stream(), deadlines).min(Comparator.naturalOrder());
     }
 
-    /** Returns false after an error, so that an error of one job does not delay the other jobs. */
-    private boolean tryUpdate(Swarm swarm, Job job) throws InterruptedException {
+    /** Logs an error, so that an error of one job does not delay the other jobs. */
+    private void tryUpdate(Swarm swarm, Job job) throws InterruptedException {
         try {
             swarm.update(tx -> {
                 Optional<Job> current = Job.find(tx, job.id());
                 current.ifPresent(found -> new JobTransaction(tx, found, schedules, swarm.now()).apply());
             });
             loggedErrors.remove(job.id());
-            return true;
         } catch (SkepException e) {
             if (e.code().equals(ErrorCodes.NO_LEADER)) {
                 throw e;
@@ -102,20 +105,16 @@ public final class ScheduleController implements Controller {
             if (!e.line().equals(loggedErrors.put(job.id(), e.line()))) {
                 LOG.warn("Cannot start or stop a run of job {}: {}", job.name(), e.line());
             }
-            return false;
         }
     }
 
-    private static void deleteUnusedStates(Swarm swarm, SwarmView view, Set<String> jobIds)
-            throws InterruptedException {
-        for (Resource<ScheduleState> state : view.resources(ScheduleState.TYPE)) {
-            if (!jobIds.contains(state.name())) {
-                swarm.update(tx -> {
-                    if (Job.find(tx, state.name()).isEmpty()) {
-                        tx.delete(ScheduleState.TYPE, state.name());
-                    }
-                });
-            }
+    private static void deleteState(Swarm swarm, SwarmView view, String id) throws InterruptedException {
+        if (view.get(ScheduleState.TYPE, id).isPresent()) {
+            swarm.update(tx -> {
+                if (Job.find(tx, id).isEmpty()) {
+                    tx.delete(ScheduleState.TYPE, id);
+                }
+            });
         }
     }
 }

@@ -14,6 +14,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.util.Threads;
 import org.skep.control.Logs;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.GrpcResponses;
@@ -49,10 +50,9 @@ public final class LogStreams implements ControlMethods {
     private void start(ReadLogsRequest request, ServerCallStreamObserver<ReadLogsMessage> responses) {
         LogBatcher lines = new LogBatcher(responses);
         // The context identifies the calling user.
-        Thread reader = new Thread(
-                Context.current().fork().wrap(() -> read(request, responses, lines)),
-                "skep-logs-" + threadCounter.incrementAndGet());
-        reader.setDaemon(true);
+        Thread reader = Threads.create(
+                "skep-logs-" + threadCounter.incrementAndGet(),
+                Context.current().fork().wrap(() -> read(request, responses, lines)));
         responses.setOnCancelHandler(reader::interrupt);
         responses.setOnReadyHandler(lines::ready);
         readers.add(reader);

@@ -34,7 +34,8 @@ public final class AutoPromoter implements Controller {
     @Override
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         List<Duration> delays = new ArrayList<>();
-        for (ServiceInfo service : swarm.localView().services()) {
+        for (ServiceInfo service : swarm.localView().servicesBy(ServiceInfo.CHECKED_UPDATES).stream()
+                .toList()) {
             if (waitingUpdate(service).isPresent()) {
                 swarm.compute(tx -> tx.service(service.id()).flatMap(current -> advance(tx, current, swarm.now())))
                         .ifPresent(delays::add);

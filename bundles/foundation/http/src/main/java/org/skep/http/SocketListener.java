@@ -6,6 +6,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,8 +117,7 @@ public final class SocketListener implements AutoCloseable {
     }
 
     private void start(Runnable work) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
+        Thread thread = Threads.create(name, work);
         // Class and service lookups in libraries must not depend on the thread that accepted the connection.
         thread.setContextClassLoader(SocketListener.class.getClassLoader());
         thread.start();

@@ -97,8 +97,11 @@ public final class Revisions {
 
     /** Returns the name of the stack that a revision belongs to. */
     public static String stackOf(Revision revision) {
-        return revision.getId()
-                .substring(STACK_PREFIX.length(), revision.getId().lastIndexOf('.'));
+        return stackOf(revision.getId());
+    }
+
+    public static String stackOf(String revisionId) {
+        return revisionId.substring(STACK_PREFIX.length(), revisionId.lastIndexOf('.'));
     }
 
     /**

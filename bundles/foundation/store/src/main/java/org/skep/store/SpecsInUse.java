@@ -3,7 +3,6 @@ package org.skep.store;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.OnDemandJobs;
@@ -21,6 +20,9 @@ import org.skep.protocol.revision.StackRelease;
 
 /** Decides which specifications of services serve, and which specifications a rollback needs. */
 public final class SpecsInUse {
+    private static final TableIndex<Revision> UNCONFIRMED_RELEASES =
+            TableIndex.matching(revision -> revision.hasRecord() && !hasSucceeded(revision));
+
     private SpecsInUse() {}
 
     /** Whether an update is waiting, in progress or paused. */
@@ -64,9 +66,7 @@ public final class SpecsInUse {
     /** Whether a stack's newest revision serves. A command may return shortly before the leader records the success. */
     public static boolean isServing(View view, Revision revision) {
         StackRelease release = revision.getRelease();
-        if (revision.getRollbackTo() != 0
-                || release.getResult() == StackRelease.Result.SUCCEEDED
-                || !revision.hasRelease()) {
+        if (hasSucceeded(revision)) {
             return true;
         }
         return release.getResult() == StackRelease.Result.IN_PROGRESS
@@ -76,6 +76,12 @@ public final class SpecsInUse {
                         .allMatch(service -> hasAllTasks(view, service)
                                 && hasTakenOver(view, service)
                                 && !isRollback(service.getUpdateStatus().getState()));
+    }
+
+    private static boolean hasSucceeded(Revision revision) {
+        return revision.getRollbackTo() != 0
+                || revision.getRelease().getResult() == StackRelease.Result.SUCCEEDED
+                || !revision.hasRelease();
     }
 
     /** Whether all replicas exist, or the job's execution has completed. */
@@ -138,17 +144,23 @@ public final class SpecsInUse {
 
     /** Returns the specifications whose objects must not be removed. */
     public static Stream<ServiceSpec> required(View view) {
-        return Stream.concat(
-                view.services().all().stream()
-                        .flatMap(
-                                service -> mayReturn(view, service) ? required(service) : Stream.of(service.getSpec())),
-                ofUnsuccessfulReleases(view));
+        return required(view, view.services().all());
+    }
+
+    /** Like {@link #required(View)}, for some services and all releases. */
+    public static Stream<ServiceSpec> required(View view, Collection<Service> services) {
+        return Stream.concat(services.stream().flatMap(service -> required(view, service)), ofUnsuccessfulReleases(view));
+    }
+
+    /** Like {@link #required(View)}, for one service and no release. */
+    public static Stream<ServiceSpec> required(View view, Service service) {
+        return mayReturn(view, service) ? required(service) : Stream.of(service.getSpec());
     }
 
     /** Returns the old specifications of waiting and paused updates, and of unsuccessful releases. */
-    public static Stream<ServiceSpec> awaitingRollback(View view) {
+    public static Stream<ServiceSpec> awaitingRollback(View view, Collection<Service> services) {
         return Stream.concat(
-                view.services().all().stream().filter(SpecsInUse::keepsOldTasks).map(service -> stable(service)
+                services.stream().filter(SpecsInUse::keepsOldTasks).map(service -> stable(service)
                         .getSpec()),
                 ofUnsuccessfulReleases(view));
     }
@@ -167,8 +179,14 @@ public final class SpecsInUse {
 
     /** Returns the required specifications, and those that a rollback without a revision number restores. */
     public static Stream<ServiceSpec> restorable(View view) {
+        return restorable(view.services().all(), Revisions.ofAllStacks(view));
+    }
+
+    /** Like {@link #restorable(View)}, for some services and some revisions of stacks. */
+    public static Stream<ServiceSpec> restorable(Collection<Service> services, Collection<Revision> releases) {
         return Stream.concat(
-                view.services().all().stream().flatMap(SpecsInUse::restorable), ofReleases(view, any -> true));
+                services.stream().flatMap(SpecsInUse::restorable),
+                releases.stream().flatMap(SpecsInUse::replacedBy));
     }
 
     /** Also returns the specifications that a rollback to a named revision restores. */
@@ -183,12 +201,12 @@ public final class SpecsInUse {
 
     /** Returns the specifications that the rollbacks of unsuccessful releases restore. They name their networks. */
     public static Stream<ServiceSpec> ofUnsuccessfulReleases(View view) {
-        return ofReleases(view, revision -> !isServing(view, revision));
+        return view.revisions().by(UNCONFIRMED_RELEASES).stream()
+                .filter(revision -> !isServing(view, revision))
+                .flatMap(SpecsInUse::replacedBy);
     }
 
-    private static Stream<ServiceSpec> ofReleases(View view, Predicate<Revision> filter) {
-        return Revisions.ofAllStacks(view).stream()
-                .filter(revision -> revision.hasRecord() && filter.test(revision))
-                .flatMap(revision -> revision.getRecord().getBefore().getServicesList().stream());
+    private static Stream<ServiceSpec> replacedBy(Revision release) {
+        return release.getRecord().getBefore().getServicesList().stream();
     }
 }

@@ -1,24 +1,13 @@
 package org.skep.store;
 
-import java.util.Collection;
-import java.util.List;
-import java.util.Optional;
+import org.skep.api.swarm.Indexed;
 
-/** The objects of one kind in a {@link View}. Immutable, with indexed lookups. */
-public interface Table<T> {
+/** The objects of one kind in a {@link View}. */
+public interface Table<T> extends Lookup<T> {
 
-    Optional<T> get(String id);
+    /** Finds objects by key. The objects of one key are in order of ID. */
+    Indexed<T> by(TableIndex<T> index);
 
-    /**
-     * Finds an object by name, ignoring case as swarm mode does. Nodes are found by host name, and the first match is
-     * returned.
-     */
-    Optional<T> named(String name);
-
-    /** Objects whose ID starts with the prefix, in order of ID. */
-    List<T> withIdPrefix(String prefix);
-
-    Collection<T> all();
-
-    int size();
+    /** Returns the sum of the weights of the objects that have a key, including objects that the view omits. */
+    long weight(TableIndex<T> index);
 }

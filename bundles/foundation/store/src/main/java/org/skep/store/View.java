@@ -17,6 +17,8 @@ public interface View {
     /** Index of the last log entry this view contains. */
     long index();
 
+    Position position();
+
     /** The swarm's one cluster object, absent before {@code swarm init}. */
     Optional<Cluster> cluster();
 

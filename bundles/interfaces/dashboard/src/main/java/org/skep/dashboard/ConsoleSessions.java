@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.skep.api.SkepException;
+import org.skep.api.util.Threads;
 import org.skep.http.Exchange;
 import org.skep.shell.visit.Lines;
 import org.skep.shell.visit.Visitor;
@@ -66,9 +67,7 @@ final class ConsoleSessions {
                     out,
                     new CrLfOutputStream(out),
                     Optional.of(terminal));
-            Thread worker = new Thread(() -> run(arguments, caller), "skep-dashboard-console-" + user.name());
-            worker.setDaemon(true);
-            worker.start();
+            Thread worker = Threads.start("skep-dashboard-console-" + user.name(), () -> run(arguments, caller));
             try {
                 while (worker.isAlive() && !exchange.abandoned() && allowed.getAsBoolean()) {
                     worker.join(POLL_MILLIS);

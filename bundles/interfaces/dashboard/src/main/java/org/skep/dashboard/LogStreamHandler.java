@@ -10,6 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.skep.api.SkepException;
+import org.skep.api.util.Threads;
 import org.skep.control.Logs;
 import org.skep.http.Exchange;
 import org.skep.protocol.LogMessage;
@@ -38,8 +39,7 @@ record LogStreamHandler(Logs logs) {
     void send(Exchange exchange, BooleanSupplier allowed) throws IOException {
         String serviceOrTask = exchange.query().getOrDefault("of", List.of("")).get(0);
         BlockingQueue<QueuedEvent> queue = new LinkedBlockingQueue<>(QUEUE_CAPACITY);
-        Thread reader = new Thread(() -> readLogs(serviceOrTask, queue), "skep-dashboard-logs");
-        reader.setDaemon(true);
+        Thread reader = Threads.create("skep-dashboard-logs", () -> readLogs(serviceOrTask, queue));
         try (OutputStream out = exchange.stream(200, SseWriter.HEADERS)) {
             reader.start();
             SseWriter events = new SseWriter(out);

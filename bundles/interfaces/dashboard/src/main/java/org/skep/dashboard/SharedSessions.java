@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -29,6 +28,7 @@ import org.skep.api.swarm.RestoreOptOut;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.util.Sha256;
+import org.skep.api.util.Threads;
 import org.skep.shell.users.FileUsers;
 import org.skep.shell.users.NodeUsers;
 import org.slf4j.Logger;
@@ -55,7 +55,7 @@ public final class SharedSessions {
     private final Set<String> renewing = ConcurrentHashMap.newKeySet();
 
     /** A write on the caller's thread would have the caller's role, but viewers sign in too. */
-    private final ExecutorService writer = Executors.newSingleThreadExecutor(work -> new Thread(work, "skep-sessions"));
+    private final ExecutorService writer = Threads.pool("skep-sessions", 1);
 
     @Activate
     public SharedSessions(@Reference Swarm swarm, @Reference NodeUsers users) {

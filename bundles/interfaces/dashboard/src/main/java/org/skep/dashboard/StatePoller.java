@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.skep.api.SkepException;
+import org.skep.api.util.Threads;
 import org.skep.control.Control;
 import org.skep.control.Events.Event;
 import org.skep.control.Swarm;
@@ -54,20 +55,17 @@ final class StatePoller {
     }
 
     private static Thread newThread(String name, Principal user, InterruptibleTask task) {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        user.<Void, RuntimeException>run(() -> {
-                            task.run();
-                            return null;
-                        });
+        Thread thread = Threads.create(name, () -> {
+            try {
+                user.<Void, RuntimeException>run(() -> {
+                    task.run();
+                    return null;
+                });
 
-                    } catch (InterruptedException e) {
-                        LOG.trace("Thread {} stopped", name);
-                    }
-                },
-                name);
-        thread.setDaemon(true);
+            } catch (InterruptedException e) {
+                LOG.trace("Thread {} stopped", name);
+            }
+        });
         return thread;
     }
 

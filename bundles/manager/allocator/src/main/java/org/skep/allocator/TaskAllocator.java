@@ -18,6 +18,7 @@ import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.placement.HostPortRanges;
+import org.skep.store.IngressNetworks;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -161,9 +162,7 @@ final class TaskAllocator implements PendingAllocations.ObjectAllocator {
         return allocations
                 .ingressNetworkId()
                 .flatMap(id -> view.networks().get(id))
-                .or(() -> view.networks().all().stream()
-                        .filter(network -> network.getSpec().getIngress())
-                        .findFirst())
+                .or(() -> IngressNetworks.find(view))
                 .orElseThrow(() -> new NotAllocatableException(
                         "published ports require an ingress network: create one with \"network create --ingress\""));
     }

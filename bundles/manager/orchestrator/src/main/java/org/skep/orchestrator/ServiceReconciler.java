@@ -31,6 +31,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.store.Change;
 import org.skep.store.Store;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
 import org.skep.store.loop.Reconciler;
@@ -45,6 +46,9 @@ final class ServiceReconciler implements Reconciler {
     private static final int SERVICES_PER_BATCH = Batches.CHANGES;
 
     private static final Duration ROOM_POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private static final TableIndex<Service> GLOBAL = TableIndex.matching(
+            service -> service.getSpec().hasGlobal() || service.getSpec().hasGlobalJob());
 
     private final Store store;
     private final UpdateSupervisor updater;
@@ -146,11 +150,7 @@ final class ServiceReconciler implements Reconciler {
                 view.services().get(task.getServiceId()).ifPresent(service -> dirty.add(service, task));
             }
         }
-        for (Service service : view.services().all()) {
-            if (service.getSpec().hasGlobal() || service.getSpec().hasGlobalJob()) {
-                dirty.add(service.getId());
-            }
-        }
+        view.services().by(GLOBAL).stream().forEach(service -> dirty.add(service.getId()));
     }
 
     /** Returns whether the node only changed between READY and UNKNOWN. Its tasks stay in both states. */

@@ -15,6 +15,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.RuntimeDriver;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,9 +59,7 @@ public final class RuntimeSelector {
         if (!closed
                 && selectedName.equals(RuntimeFile.DOCKER)
                 && name(properties).equals(RuntimeFile.PROCESS)) {
-            cleanupThread = new Thread(() -> removeProcessTasks(driver), "runtime-selection");
-            cleanupThread.setDaemon(true);
-            cleanupThread.start();
+            cleanupThread = Threads.start("runtime-selection", () -> removeProcessTasks(driver));
         }
     }
 

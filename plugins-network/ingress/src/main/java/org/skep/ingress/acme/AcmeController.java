@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -23,6 +25,7 @@ import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
+import org.skep.api.swarm.WorkQueue;
 import org.skep.ingress.certificate.CertificateInfo;
 import org.skep.ingress.certificate.CertificateStatus;
 import org.skep.ingress.certificate.HostCertificate;
@@ -70,6 +73,11 @@ public final class AcmeController implements Controller {
     private final DnsChallenges dns;
     private final Map<String, Instant> nextPolls = new HashMap<>();
     private final Map<String, Instant> probeDeadlines = new HashMap<>();
+    private final WorkQueue queue = new WorkQueue(CertificateInfo::changed);
+
+    /** The host names that have an open order. */
+    private final Set<String> ordering = new TreeSet<>();
+
     private Optional<AcmeClient> client = Optional.empty();
     private Instant ordersPausedUntil = Instant.EPOCH;
 
@@ -104,13 +112,21 @@ public final class AcmeController implements Controller {
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         SwarmView view = swarm.localView();
         Instant now = swarm.now();
-        List<CertificateInfo> hosts = CertificateInfo.all(view).stream()
-                .filter(info -> info.mode() == Tls.Mode.ACME)
-                .toList();
+        if (view.restoreMode() == RestoreMode.REHEARSAL) {
+            return Optional.empty();
+        }
         nextPolls.values().removeIf(time -> time.isBefore(now.minus(MAX_DELAY)));
         probeDeadlines.values().removeIf(time -> time.isBefore(now.minus(MAX_DELAY)));
-        if (hosts.isEmpty() || view.restoreMode() == RestoreMode.REHEARSAL) {
-            return Optional.empty();
+        List<CertificateInfo> due = new ArrayList<>();
+        Optional<Duration> untilDue = queue.process(view, now, host -> {
+            Optional<CertificateInfo> info = find(view, host);
+            ordering.remove(host);
+            info.filter(found -> found.status().order().isPresent()).ifPresent(found -> ordering.add(host));
+            info.filter(found -> !dueAt(found).isAfter(now)).ifPresent(due::add);
+            return info.map(this::dueAt);
+        });
+        if (due.isEmpty()) {
+            return untilDue.map(delay -> delay.compareTo(MAX_DELAY) < 0 ? delay : MAX_DELAY);
         }
         Optional<AcmeAccount> account = AcmeAccount.of(view);
         if (account.isEmpty()) {
@@ -118,14 +134,14 @@ public final class AcmeController implements Controller {
             swarm.update(tx -> tx.put(AcmeAccount.TYPE, AcmeAccount.NAME, created));
             return Optional.empty();
         }
-        List<CertificateInfo> active = hosts.stream()
-                .filter(info -> info.status().order().isPresent())
+        List<CertificateInfo> active = ordering.stream()
+                .flatMap(host -> find(view, host).stream())
                 .filter(info -> !info.nextAttempt().isAfter(now))
                 .toList();
         // Open orders come first, so that many new host names cannot make the orders time out.
         boolean startsOrders = active.size() < MAX_ACTIVE_ORDERS
                 && active.stream().allMatch(info -> dueAt(info).isAfter(now));
-        CertificateInfo next = Collections.min(startsOrders ? hosts : active, Comparator.comparing(this::dueAt));
+        CertificateInfo next = Collections.min(startsOrders ? due : active, Comparator.comparing(this::dueAt));
         Duration delay = Duration.between(now, dueAt(next));
         if (delay.compareTo(Duration.ZERO) > 0) {
             return Optional.of(delay.compareTo(MAX_DELAY) < 0 ? delay : MAX_DELAY);
@@ -136,6 +152,10 @@ public final class AcmeController implements Controller {
             attempt(swarm, view, account.get(), next);
         }
         return Optional.of(Duration.ZERO);
+    }
+
+    private static Optional<CertificateInfo> find(SwarmView view, String host) {
+        return CertificateInfo.find(view, host).filter(info -> info.mode() == Tls.Mode.ACME);
     }
 
     private Instant attemptAt(CertificateInfo info) {

@@ -4,19 +4,20 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Component;
 import org.skep.api.swarm.Controller;
-import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
+import org.skep.api.swarm.WorkQueue;
 import org.skep.ingress.route.Tls;
 import org.skep.ingress.text.Texts;
 
@@ -35,6 +36,11 @@ public final class CertificateController implements Controller {
 
     private static final int MAX_UNUSED_CERTIFICATES = 500;
 
+    private final WorkQueue queue = new WorkQueue(CertificateInfo::changed);
+
+    /** When the ACME certificates that no site uses expire, by host name. */
+    private final Map<String, Instant> unusedExpiries = new HashMap<>();
+
     @Override
     public String name() {
         return "certificates";
@@ -49,13 +55,21 @@ public final class CertificateController implements Controller {
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         SwarmView view = swarm.localView();
         Instant now = swarm.now();
-        List<CertificateInfo> all = CertificateInfo.all(view);
-        deleteUnused(swarm, view, all.stream().map(CertificateInfo::host).collect(Collectors.toSet()));
-        List<CertificateInfo> due = all.stream()
-                .filter(info -> isDue(info, view, now))
-                .limit(MAX_CERTIFICATES_PER_CALL)
-                .toList();
-        for (CertificateInfo info : due) {
+        List<CertificateInfo> due = new ArrayList<>();
+        Optional<Duration> delay = queue.process(view, now, host -> {
+            Optional<CertificateInfo> info = CertificateInfo.find(view, host);
+            unusedExpiries.remove(host);
+            if (info.isEmpty()) {
+                return deleteUnused(swarm, view, host);
+            }
+            if (isDue(info.get(), view, now)) {
+                due.add(info.get());
+                return Optional.of(now);
+            }
+            return info.filter(found -> found.mode() == Tls.Mode.INTERNAL).map(CertificateInfo::nextAttempt);
+        });
+        deleteExcess(swarm);
+        for (CertificateInfo info : due.subList(0, Math.min(due.size(), MAX_CERTIFICATES_PER_CALL))) {
             if (info.mode() == Tls.Mode.SECRET) {
                 loadFromSecret(swarm, view, info);
             } else {
@@ -63,7 +77,8 @@ public final class CertificateController implements Controller {
                 store(swarm, info, issued);
             }
         }
-        return Optional.of(INTERVAL);
+        // The stored certificates cause the next call.
+        return delay.map(next -> due.isEmpty() && next.compareTo(INTERVAL) < 0 ? next : INTERVAL);
     }
 
     private static boolean isDue(CertificateInfo info, SwarmView view, Instant now) {
@@ -108,31 +123,40 @@ public final class CertificateController implements Controller {
     }
 
     /** Keeps ACME certificates and back-offs, so that removing and adding a route does not reach the CA's limits. */
-    private static void deleteUnused(Swarm swarm, SwarmView view, Set<String> used) throws InterruptedException {
+    private Optional<Instant> deleteUnused(Swarm swarm, SwarmView view, String host) throws InterruptedException {
         Instant now = swarm.now();
-        List<Resource<HostCertificate>> certificates = view.resources(HostCertificate.TYPE);
-        Set<String> kept = new HashSet<>(used);
-        certificates.stream()
-                .filter(stored -> !used.contains(stored.name()))
-                .filter(stored -> stored.value().fromAcme())
-                .filter(stored -> stored.value().notAfter().isAfter(now))
-                .sorted(Comparator.comparing(stored -> stored.value().notAfter(), Comparator.<Instant>reverseOrder()))
-                .limit(MAX_UNUSED_CERTIFICATES)
-                .forEach(stored -> kept.add(stored.name()));
-        List<String> unusedCertificates = certificates.stream()
-                .map(Resource::name)
-                .filter(host -> !kept.contains(host))
-                .toList();
-        List<String> unusedStatuses = view.resources(CertificateStatus.TYPE).stream()
-                .filter(stored -> !stored.value().nextAttempt().isAfter(now))
-                .map(Resource::name)
-                .filter(host -> !kept.contains(host))
-                .toList();
-        if (!unusedCertificates.isEmpty() || !unusedStatuses.isEmpty()) {
+        Optional<HostCertificate> certificate = view.get(HostCertificate.TYPE, host);
+        Optional<Instant> expiry = certificate
+                .filter(HostCertificate::fromAcme)
+                .map(HostCertificate::notAfter)
+                .filter(now::isBefore);
+        if (expiry.isPresent()) {
+            unusedExpiries.put(host, expiry.get());
+            return expiry;
+        }
+        Optional<CertificateStatus> status = view.get(CertificateStatus.TYPE, host);
+        Optional<Instant> backoffEnd =
+                status.map(CertificateStatus::nextAttempt).filter(now::isBefore);
+        if (certificate.isPresent() || status.isPresent() && backoffEnd.isEmpty()) {
             swarm.update(tx -> {
-                unusedCertificates.forEach(host -> tx.delete(HostCertificate.TYPE, host));
-                unusedStatuses.forEach(host -> tx.delete(CertificateStatus.TYPE, host));
+                tx.delete(HostCertificate.TYPE, host);
+                if (backoffEnd.isEmpty()) {
+                    tx.delete(CertificateStatus.TYPE, host);
+                }
             });
+        }
+        return backoffEnd;
+    }
+
+    /** Deletes the unused certificates that expire first. */
+    private void deleteExcess(Swarm swarm) throws InterruptedException {
+        int excess = unusedExpiries.size() - MAX_UNUSED_CERTIFICATES;
+        if (excess > 0) {
+            List<String> hosts = unusedExpiries.keySet().stream()
+                    .sorted(Comparator.comparing(unusedExpiries::get))
+                    .limit(excess)
+                    .toList();
+            swarm.update(tx -> hosts.forEach(host -> tx.delete(HostCertificate.TYPE, host)));
         }
     }
 }

@@ -1,10 +1,16 @@
 package org.skep.ingress.certificate;
 
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.skep.api.swarm.Index;
+import org.skep.api.swarm.SwarmChanges;
 import org.skep.api.swarm.SwarmView;
 import org.skep.ingress.route.IngressSettings;
+import org.skep.ingress.route.Route;
 import org.skep.ingress.route.Site;
 import org.skep.ingress.route.Tls;
 import org.skep.ingress.text.Texts;
@@ -17,14 +23,37 @@ import org.skep.ingress.text.Texts;
 public record CertificateInfo(
         Site site, String issuer, Optional<HostCertificate> certificate, CertificateStatus status) {
 
+    private static final Index<Site> BY_WILDCARD =
+            Index.of(site -> site.tls().equals(Tls.ACME) ? Stream.of(Route.wildcardOf(site.host())) : Stream.empty());
+
     /** Returns the certificates of all sites that need their own certificate, sorted by host name. */
     public static List<CertificateInfo> all(SwarmView view) {
-        List<Site> sites = Site.stored(view);
-        SharedCertificates shared = new SharedCertificates(sites, host -> view.get(HostCertificate.TYPE, host));
-        return sites.stream()
-                .filter(site -> site.tls().enabled() && !shared.isCovered(site))
-                .map(site -> of(site, view))
+        return Site.stored(view).stream()
+                .flatMap(site -> find(view, site.host()).stream())
                 .toList();
+    }
+
+    /** Returns empty unless the host name has a site that needs its own certificate. */
+    public static Optional<CertificateInfo> find(SwarmView view, String host) {
+        SharedCertificates shared = new SharedCertificates(
+                view.get(Site.TYPE, Route.wildcardOf(host)).stream().toList(),
+                name -> view.get(HostCertificate.TYPE, name));
+        return view.get(Site.TYPE, host)
+                .filter(site -> site.tls().enabled() && !shared.isCovered(site))
+                .map(site -> of(site, view));
+    }
+
+    /** Returns the host names for which {@link #find} may return another result. */
+    public static Set<String> changed(SwarmChanges changes) {
+        Set<String> hosts = new HashSet<>(changes.resourceNames(Site.TYPE));
+        hosts.addAll(changes.resourceNames(HostCertificate.TYPE));
+        SwarmView view = changes.view();
+        Stream.concat(
+                        Set.copyOf(hosts).stream().flatMap(view.resourcesBy(Site.TYPE, BY_WILDCARD)::get),
+                        changes.secretNames().stream().flatMap(view.resourcesBy(Site.TYPE, Site.BY_TLS_SECRET)::get))
+                .forEach(site -> hosts.add(site.host()));
+        hosts.addAll(changes.resourceNames(CertificateStatus.TYPE));
+        return hosts;
     }
 
     public static CertificateInfo of(Site site, SwarmView view) {

@@ -1,14 +1,18 @@
 package org.skep.ingress.monitor;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.alert.Condition;
 import org.skep.api.alert.ConditionSource;
+import org.skep.api.alert.ConditionTracker;
 import org.skep.api.alert.Severity;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
@@ -28,6 +32,7 @@ public final class IngressConditions implements ConditionSource {
     private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
     private final Swarm swarm;
+    private final ConditionTracker certificates = new ConditionTracker(CertificateInfo::changed);
 
     @Activate
     public IngressConditions(@Reference Swarm swarm) {
@@ -42,21 +47,9 @@ public final class IngressConditions implements ConditionSource {
     @Override
     public List<Condition> conditions() {
         SwarmView view = swarm.localView();
-        List<Condition> conditions = new ArrayList<>();
-        for (CertificateInfo info : CertificateInfo.all(view)) {
-            if (!info.error().isEmpty()) {
-                String summary = "Cannot obtain a certificate for " + info.host() + ": " + info.error();
-                Severity severity = info.certificate().isEmpty() ? Severity.CRITICAL : Severity.WARNING;
-                conditions.add(new Condition(
-                        "certificate-failed", info.host(), stack(info, view), severity, summary, FAILURE_DELAY));
-            }
-            info.certificate().filter(this::expiresSoon).ifPresent(certificate -> {
-                String expiry = Texts.time(certificate.notAfter());
-                String summary = "The certificate of " + info.host() + " is valid only until " + expiry;
-                conditions.add(new Condition(
-                        "certificate-expiring", info.host(), stack(info, view), Severity.CRITICAL, summary, DELAY));
-            });
-        }
+        List<Condition> conditions = new ArrayList<>(
+                certificates.conditions(view, swarm.now(), (host, found) -> CertificateInfo.find(view, host)
+                        .flatMap(info -> check(info, view, found))));
         for (NodeProblem problem : NodeProblem.all(view)) {
             String summary = "Node " + problem.hostname() + " does not serve all routes: " + problem.reason();
             conditions.add(new Condition(
@@ -65,11 +58,31 @@ public final class IngressConditions implements ConditionSource {
         return conditions;
     }
 
+    /** Returns when the warning about the certificate's expiry begins. */
+    private Optional<Instant> check(CertificateInfo info, SwarmView view, Consumer<Condition> found) {
+        if (!info.error().isEmpty()) {
+            String summary = "Cannot obtain a certificate for " + info.host() + ": " + info.error();
+            Severity severity = info.certificate().isEmpty() ? Severity.CRITICAL : Severity.WARNING;
+            found.accept(new Condition(
+                    "certificate-failed", info.host(), stack(info, view), severity, summary, FAILURE_DELAY));
+        }
+        info.certificate()
+                .filter(certificate -> swarm.now().isAfter(warningStart(certificate)))
+                .ifPresent(certificate -> {
+                    String summary = "The certificate of " + info.host() + " is valid only until "
+                            + Texts.time(certificate.notAfter());
+                    found.accept(new Condition(
+                            "certificate-expiring", info.host(), stack(info, view), Severity.CRITICAL, summary, DELAY));
+                });
+        return info.certificate().map(IngressConditions::warningStart);
+    }
+
     /** Uses a shorter period for a short lifetime, so that a regular renewal comes before the alert. */
-    private boolean expiresSoon(HostCertificate certificate) {
-        Duration left = Duration.between(swarm.now(), certificate.notAfter());
-        return left.compareTo(EXPIRY_WARNING) < 0
-                && left.compareTo(certificate.lifetime().dividedBy(10)) < 0;
+    private static Instant warningStart(HostCertificate certificate) {
+        return certificate
+                .notAfter()
+                .minus(Collections.min(
+                        List.of(EXPIRY_WARNING, certificate.lifetime().dividedBy(10))));
     }
 
     private static Optional<String> stack(CertificateInfo info, SwarmView view) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -15,6 +16,7 @@ import org.skep.api.alert.Severity;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
+import org.skep.ingress.route.Route;
 import org.skep.ingress.route.Site;
 import org.skep.ingress.status.TrafficHistory;
 import org.skep.ingress.traffic.Counts;
@@ -47,7 +49,13 @@ public final class TrafficConditions implements ConditionSource {
         SwarmView view = swarm.localView();
         SwarmTraffic traffic = collect(view);
         List<Condition> conditions = new ArrayList<>();
-        Site.stored(view).stream().flatMap(site -> site.bindings().stream()).forEach(binding -> {
+        Stream<Site> sites = Stream.concat(
+                        traffic.addresses(), previous.stream().map(Condition::subject))
+                .map(Route::hostOf)
+                .distinct()
+                .sorted()
+                .flatMap(host -> view.get(Site.TYPE, host).stream());
+        sites.flatMap(site -> site.bindings().stream()).forEach(binding -> {
             String address = binding.route().address();
             Counts counts = traffic.of(List.of(address)).counts();
             if (TrafficHistory.isFailing((double) counts.requests(), counts.errorPercent())) {

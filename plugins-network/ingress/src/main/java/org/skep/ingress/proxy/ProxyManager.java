@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +43,7 @@ import org.skep.api.swarm.NodeResources;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.Watch;
+import org.skep.api.util.Threads;
 import org.skep.ingress.certificate.HostCertificate;
 import org.skep.ingress.route.CanarySplit;
 import org.skep.ingress.route.Maintenance;
@@ -79,11 +80,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private final String dashboardAddress;
     private final AtomicBoolean updateScheduled = new AtomicBoolean();
     private final List<Runnable> subscriptions = new ArrayList<>();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread created = new Thread(work, "skep-ingress");
-        created.setDaemon(true);
-        return created;
-    });
+    private final ScheduledExecutorService thread = Threads.scheduler("skep-ingress");
 
     // The first six fields are null until the node has received the resources.
     private volatile List<ProxySettings> settings;
@@ -103,6 +100,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private Optional<ProxyPlan> applied = Optional.empty();
     private boolean failed;
     private boolean lacksLog;
+    private Optional<Future<?>> checks = Optional.empty();
 
     @Activate
     public ProxyManager(
@@ -136,8 +134,6 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         });
         SwarmNetworks.Follower follower = networks.follow(this::scheduleUpdate, () -> appliedMap);
         subscriptions.add(follower::close);
-        long interval = CHECK_INTERVAL.toMillis();
-        thread.scheduleWithFixedDelay(this::check, interval, interval, TimeUnit.MILLISECONDS);
     }
 
     private <T extends Record> void watch(ResourceType<T> type, Consumer<List<Resource<T>>> receiver) {
@@ -235,6 +231,18 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
             update();
         }
         applied.ifPresent(this::countUnanswered);
+        if (!failed && applied.isEmpty() && selectedSettings().isEmpty()) {
+            checks.ifPresent(timer -> timer.cancel(false));
+            checks = Optional.empty();
+        }
+    }
+
+    /** The checks end by themselves if this node runs no proxy. */
+    private void startChecks() {
+        if (checks.isEmpty() && !thread.isShutdown()) {
+            long interval = CHECK_INTERVAL.toMillis();
+            checks = Optional.of(thread.scheduleWithFixedDelay(this::check, interval, interval, TimeUnit.MILLISECONDS));
+        }
     }
 
     private void countUnanswered(ProxyPlan plan) {
@@ -263,6 +271,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
 
     private void update() {
         updateScheduled.set(false);
+        startChecks();
         boolean received = Stream.of(settings, sites, certificates, passwords, maintenance, splits)
                 .allMatch(Objects::nonNull);
         if (!departed && !(received && networks.isCurrent())) {

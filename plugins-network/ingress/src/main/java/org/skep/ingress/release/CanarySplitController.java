@@ -39,9 +39,7 @@ public final class CanarySplitController implements Controller {
         SwarmView view = swarm.localView();
         Set<String> serviceIds = new TreeSet<>();
         view.resources(CanarySplit.TYPE).forEach(split -> serviceIds.add(split.name()));
-        view.services().stream()
-                .filter(service -> service.checkedUpdate().isPresent())
-                .forEach(service -> serviceIds.add(service.id()));
+        view.servicesBy(ServiceInfo.CHECKED_UPDATES).stream().forEach(service -> serviceIds.add(service.id()));
         for (String id : serviceIds) {
             swarm.update(tx -> publish(tx, id));
         }

@@ -74,7 +74,7 @@ public final class ClosedPortCheck implements Controller {
     @Override
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         SwarmView view = swarm.localView();
-        List<ServiceInfo> services = view.services().stream()
+        List<ServiceInfo> services = view.servicesBy(ServiceInfo.CHECKED_UPDATES).stream()
                 .filter(service -> service.definition().option(Route.OPTION).isPresent())
                 .filter(service -> service.checkedUpdate()
                         .filter(update -> !update.failed())

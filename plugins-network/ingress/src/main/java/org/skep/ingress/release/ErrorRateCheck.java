@@ -56,7 +56,7 @@ public final class ErrorRateCheck implements Controller {
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         SwarmView view = swarm.localView();
         Instant now = swarm.now();
-        List<ServiceInfo> services = view.services().stream()
+        List<ServiceInfo> services = view.servicesBy(ServiceInfo.CHECKED_UPDATES).stream()
                 .filter(service -> service.definition()
                         .option(ReleaseOptions.MAX_ERROR_RATE)
                         .isPresent())

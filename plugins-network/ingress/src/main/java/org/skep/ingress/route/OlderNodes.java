@@ -1,8 +1,10 @@
 package org.skep.ingress.route;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
+import org.skep.api.swarm.Index;
 import org.skep.api.swarm.NodeInfo;
 import org.skep.api.swarm.SwarmView;
 
@@ -14,6 +16,9 @@ public final class OlderNodes {
 
     private static final int REQUIRED_LEVEL = 3;
 
+    private static final Index<Site> NEWER_SITES =
+            Index.matching(site -> !Site.routes(List.of(site)).allMatch(OlderNodes::canServe));
+
     private OlderNodes() {}
 
     public static boolean isCurrent(NodeInfo node) {
@@ -24,8 +29,12 @@ public final class OlderNodes {
         return route.options().equals(RouteOptions.NONE) && !Route.isWildcard(route.host());
     }
 
-    static boolean canServe(List<Site> sites, SwarmView view) {
+    /** Whether older nodes can serve all routes, after the sites have replaced the stored sites of the host names. */
+    public static boolean canServe(SwarmView view, Set<String> hosts, List<Site> sites) {
         return Site.routes(sites).allMatch(OlderNodes::canServe)
+                && view.resourcesBy(Site.TYPE, NEWER_SITES).stream()
+                        .map(Site::host)
+                        .allMatch(hosts::contains)
                 && Maintenance.all(view).isEmpty()
                 && view.setting(IngressSettings.PROXY_PROTOCOL).isEmpty();
     }

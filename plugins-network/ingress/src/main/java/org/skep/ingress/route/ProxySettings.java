@@ -32,9 +32,9 @@ public record ProxySettings(
         return view.get(TYPE, NAME);
     }
 
-    public static ProxySettings desired(SwarmView view, List<Site> sites, String thumbprint) {
+    /** @param anyVersion whether {@linkplain OlderNodes older nodes} can serve all routes */
+    public static ProxySettings desired(SwarmView view, boolean anyVersion, String thumbprint) {
         String label = view.setting(IngressSettings.NODE_LABEL);
-        boolean anyVersion = OlderNodes.canServe(sites, view);
         boolean allNodes = label.isEmpty() && anyVersion;
         List<String> nodeIds = view.nodes().stream()
                 .filter(node -> !allNodes && hasLabel(node, label) && (anyVersion || OlderNodes.isCurrent(node)))

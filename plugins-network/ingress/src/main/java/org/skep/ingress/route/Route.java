@@ -59,6 +59,11 @@ public record Route(
         return host.replaceFirst("^[^.]+\\.", "*.");
     }
 
+    /** Returns the host name of an {@linkplain #address address}. */
+    public static String hostOf(String address) {
+        return address.split("/", 2)[0];
+    }
+
     /** Returns the number of path segments that the proxy removes. */
     public int strippedSegments() {
         return stripPrefix ? (int) path.chars().filter(c -> c == '/').count() : parentSegments;

@@ -8,9 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.api.swarm.Index;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.SwarmView;
@@ -30,15 +34,63 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
     /** @param secondary whether the route exists only during an update, and yields to the routes of other services */
     private record Candidate(Site.Binding binding, boolean secondary, boolean served, Instant createdAt) {}
 
+    /** The services by the host names in their routes. */
+    private static final Index<ServiceInfo> BY_HOST =
+            Index.of(service -> service.servingDefinitions().stream().flatMap(RouteTable::hosts));
+
     public static RouteTable of(SwarmView view) {
-        Map<String, Site.Binding> served = Site.stored(view).stream()
+        return of(view, view.services(), Site.stored(view), host -> true);
+    }
+
+    /** Returns the sites of some host names. Ignores the limit on the number of host names. */
+    public static List<Site> sitesOf(SwarmView view, Set<String> hosts) {
+        // A host name can repeat the routes of its wildcard.
+        Set<String> needed = hosts.stream()
+                .flatMap(host -> Stream.of(host, Route.wildcardOf(host)))
+                .collect(Collectors.toSet());
+        List<Site> stored = needed.stream()
+                .flatMap(host -> view.get(Site.TYPE, host).stream())
+                .toList();
+        Map<String, ServiceInfo> services = new TreeMap<>();
+        needed.stream()
+                .flatMap(view.servicesBy(BY_HOST)::get)
+                .forEach(service -> services.put(service.name(), service));
+        stored.stream()
+                .flatMap(site -> site.bindings().stream())
+                .flatMap(binding -> view.service(binding.serviceId()).stream())
+                .forEach(service -> services.put(service.name(), service));
+        return of(view, services.values(), stored, needed::contains).sites().stream()
+                .filter(site -> hosts.contains(site.host()))
+                .toList();
+    }
+
+    /** Whether the limit on the number of host names may apply if some host names are added. */
+    public static boolean mayReachLimit(SwarmView view, int addedHosts) {
+        return Site.count(view) + addedHosts > SiteBuilder.MAX_HOSTS;
+    }
+
+    /** Returns the host names that the service's routes have now, or had when the sites were stored. */
+    public static Stream<String> hostsOf(SwarmView view, String serviceId) {
+        return Stream.concat(
+                view.service(serviceId).stream().flatMap(BY_HOST::keys),
+                Site.ofService(view, serviceId).map(Site::host));
+    }
+
+    public static Stream<String> hosts(ServiceDefinition service) {
+        return parse(service).stream().map(Route::host);
+    }
+
+    /** @param stored the stored sites of the selected host names */
+    private static RouteTable of(
+            SwarmView view, Collection<ServiceInfo> services, List<Site> stored, Predicate<String> hosts) {
+        Map<String, Site.Binding> served = stored.stream()
                 .flatMap(site -> site.bindings().stream())
                 .collect(Collectors.toMap(RouteTable::key, binding -> binding));
         List<Ignored> ignored = new ArrayList<>();
         List<Candidate> candidates = new ArrayList<>();
-        for (ServiceInfo service : view.services()) {
+        for (ServiceInfo service : services) {
             int ignoredBefore = ignored.size();
-            ServingRoutes routes = servingRoutes(service, view, served.values(), ignored);
+            ServingRoutes routes = servingRoutes(service, view, ignored);
             BiConsumer<Route, Boolean> add = (route, secondary) -> {
                 Site.Binding binding = new Site.Binding(service.id(), service.name(), route);
                 Optional<Site.Binding> previous = Optional.ofNullable(served.get(key(binding)));
@@ -54,12 +106,15 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
                 keepProtectedRoutes(service, served.values(), candidates);
             }
         }
+        candidates.removeIf(candidate -> !hosts.test(candidate.binding().route().host()));
         // Add the served routes first, so that a conflicting label cannot take over a running site.
         candidates.sort(Comparator.comparing(Candidate::secondary)
                 .thenComparing(candidate -> !candidate.served())
                 .thenComparing(Candidate::createdAt));
         SiteBuilder sites = new SiteBuilder();
-        IngressSettings.dashboard(view).ifPresent(sites::addDashboard);
+        IngressSettings.dashboard(view)
+                .filter(route -> hosts.test(route.host()))
+                .ifPresent(sites::addDashboard);
         for (Candidate candidate : candidates) {
             Site.Binding binding = candidate.binding();
             try {
@@ -85,8 +140,7 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
         return service.effectiveDefinition().equals(service.definition());
     }
 
-    private static ServingRoutes servingRoutes(
-            ServiceInfo service, SwarmView view, Collection<Site.Binding> served, List<Ignored> ignored) {
+    private static ServingRoutes servingRoutes(ServiceInfo service, SwarmView view, List<Ignored> ignored) {
         List<ServiceDefinition> definitions = service.servingDefinitions();
         List<Route> next = parse(definitions.get(definitions.size() - 1), ignored);
         List<Route> old = definitions.size() == 1 ? next : parse(definitions.get(0));
@@ -95,7 +149,8 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
         }
         boolean isUpdate = definitions.stream().distinct().count() > 1;
         // The service does not store the revision that a rollback replaces, but that revision's routes are served.
-        List<Route> stored = served.stream()
+        List<Route> stored = Site.ofService(view, service.id())
+                .flatMap(site -> site.bindings().stream())
                 .filter(binding -> binding.serviceId().equals(service.id()))
                 .map(Site.Binding::route)
                 // A user's change of a password or a subnet applies to both revisions at once.

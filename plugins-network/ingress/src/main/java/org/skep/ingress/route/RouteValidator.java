@@ -3,6 +3,8 @@ package org.skep.ingress.route;
 import java.util.List;
 import java.util.Optional;
 import org.skep.api.SkepException;
+import org.skep.api.swarm.Index;
+import org.skep.api.swarm.Indexed;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.SwarmView;
@@ -10,11 +12,23 @@ import org.skep.api.swarm.SwarmView;
 /** Checks new routes against the other services and the settings. */
 public final class RouteValidator {
 
+    private static final Index<ServiceDefinition> BY_HOST = Index.of(RouteTable::hosts);
+    private static final Index<ServiceDefinition> BY_PORT =
+            Index.of(service -> service.publishedPorts().stream().map(String::valueOf));
+
     private RouteValidator() {}
 
     public static void check(ServiceDefinition service, List<ServiceDefinition> others, SwarmView view) {
         checkMode(service);
-        SiteBuilder sites = sitesOf(others, IngressSettings.dashboard(view));
+        Indexed<ServiceDefinition> byHost = BY_HOST.on(others);
+        List<String> hosts = RouteTable.hosts(service).distinct().toList();
+        // The dashboard may have one more host name.
+        boolean mayReachLimit = byHost.keys().size() + hosts.size() + 1 > SiteBuilder.MAX_HOSTS;
+        SiteBuilder sites = sitesOf(
+                mayReachLimit
+                        ? others
+                        : hosts.stream().flatMap(byHost::get).distinct().toList(),
+                IngressSettings.dashboard(view));
         for (String text : service.values(Route.OPTION)) {
             Route route = RouteParser.parse(text);
             sites.add(new Site.Binding("", service.name(), route));
@@ -26,7 +40,13 @@ public final class RouteValidator {
         checkPorts(IngressSettings.ports(view), List.of(service));
         // From the first route on, the ports are reserved.
         if (ProxySettings.of(view).isEmpty()) {
-            checkPorts(IngressSettings.ports(view), others);
+            List<Integer> ports = IngressSettings.ports(view);
+            checkPorts(
+                    ports,
+                    ports.stream()
+                            .map(String::valueOf)
+                            .flatMap(BY_PORT.on(others)::get)
+                            .toList());
         }
     }
 

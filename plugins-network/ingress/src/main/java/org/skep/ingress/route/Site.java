@@ -3,6 +3,7 @@ package org.skep.ingress.route;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.skep.api.swarm.Index;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.SwarmView;
@@ -16,6 +17,14 @@ public record Site(String host, Tls tls, List<Binding> bindings, List<String> tl
 
     public static final ResourceType<Site> TYPE =
             ResourceType.of("site", Site.class).deliveredToNodes();
+
+    private static final Index<Site> BY_HOST = Index.of(site -> Stream.of(site.host()));
+    private static final Index<Site> BY_SERVICE =
+            Index.of(site -> site.bindings().stream().map(Binding::serviceId));
+
+    /** The sites by the name of the secret that has their certificate. */
+    public static final Index<Site> BY_TLS_SECRET =
+            Index.of(site -> Stream.of(site.tls().secret()).filter(name -> !name.isEmpty()));
 
     public Site {
         bindings = List.copyOf(bindings);
@@ -75,6 +84,15 @@ public record Site(String host, Tls tls, List<Binding> bindings, List<String> tl
 
     public static List<Site> stored(SwarmView view) {
         return view.resources(TYPE).stream().map(Resource::value).toList();
+    }
+
+    public static int count(SwarmView view) {
+        return view.resourcesBy(TYPE, BY_HOST).keys().size();
+    }
+
+    /** Returns the stored sites that have a route to the service. */
+    public static Stream<Site> ofService(SwarmView view, String serviceId) {
+        return view.resourcesBy(TYPE, BY_SERVICE).get(serviceId);
     }
 
     public static Stream<Route> routes(List<Site> sites) {

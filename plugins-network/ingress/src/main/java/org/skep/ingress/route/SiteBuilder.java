@@ -12,7 +12,7 @@ import org.skep.api.SkepException;
 final class SiteBuilder {
 
     /** Keeps the sites and their certificates within the quota of a plug-in. */
-    private static final int MAX_HOSTS = 2_000;
+    static final int MAX_HOSTS = 2_000;
 
     /** Keeps a site within the size limit of a resource. */
     private static final int MAX_ROUTES_PER_HOST = 100;

@@ -69,6 +69,10 @@ final class AccessLog {
         }
     }
 
+    boolean exists() {
+        return Files.isDirectory(directory);
+    }
+
     /** Returns how many lines were lost because the disk was slow or full. */
     long dropped() {
         return dropped.get();

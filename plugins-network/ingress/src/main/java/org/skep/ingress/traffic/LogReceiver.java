@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,9 +69,7 @@ public final class LogReceiver implements AutoCloseable {
     }
 
     void start() {
-        Thread thread = new Thread(this::receive, "skep-ingress-log");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("skep-ingress-log", this::receive);
     }
 
     private void receive() {

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.osgi.service.component.annotations.Activate;
@@ -16,6 +15,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.skep.api.file.IoReasons;
 import org.skep.api.node.Departure;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,12 +30,9 @@ public final class NodeTraffic implements Departure {
 
     private final TrafficCounters counters = new TrafficCounters(() -> System.nanoTime() / 1_000_000);
     private final AccessLog log;
-    private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread thread = new Thread(work, "skep-access-log");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService writer = Threads.scheduler("skep-access-log");
     private Optional<LogReceiver> receiver = Optional.empty();
+    private boolean trimming;
     private final OpenRequestTracker openRequests = new OpenRequestTracker();
 
     @Activate
@@ -50,7 +47,17 @@ public final class NodeTraffic implements Departure {
     /** Applies the age limit while there are no requests. */
     @Activate
     void start() {
-        writer.scheduleWithFixedDelay(log::flush, 1, 60, TimeUnit.MINUTES);
+        if (log.exists()) {
+            startTrimming();
+        }
+    }
+
+    /** Old lines must also expire while there are no requests. */
+    private synchronized void startTrimming() {
+        if (!trimming) {
+            trimming = true;
+            writer.scheduleWithFixedDelay(log::flush, 1, 60, TimeUnit.MINUTES);
+        }
     }
 
     @Deactivate
@@ -67,6 +74,7 @@ public final class NodeTraffic implements Departure {
             return Optional.empty();
         }
         stopListening();
+        startTrimming();
         try {
             receiver = Optional.of(new LogReceiver(port, token, this::add));
             receiver.get().start();

@@ -3,6 +3,7 @@ package org.skep.ingress.traffic;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 import org.skep.api.swarm.NodeInfo;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.SwarmView;
@@ -33,6 +34,11 @@ public record SwarmTraffic(List<TrafficQuery.Response> responses, List<String> e
         return ProxySettings.of(view).stream()
                 .flatMap(settings -> view.nodes().stream().filter(node -> !node.down() && settings.selects(node.id())))
                 .toList();
+    }
+
+    /** Returns the addresses of the routes that had requests. */
+    public Stream<String> addresses() {
+        return responses.stream().flatMap(response -> response.routes().keySet().stream());
     }
 
     /** Adds up some routes. The rate is NaN if no node has responded. */

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -103,6 +104,34 @@ class RoutesTest {
 
         assertThat(served()).isEmpty();
         assertThat(ProxySettings.of(swarm.view())).isEmpty();
+    }
+
+    @Test
+    void sitesOfChangedHostNamesEqualTheWholeTable() {
+        Random random = new Random(1);
+        List<String> addresses = List.of("a.x.test", "b.x.test", "*.x.test", "a.x.test/api", "c.test", "invalid_");
+        List<String> options = List.of(":80", ":90", ":80,tls=off", ":80,allow=10.0.0.0/8");
+        for (int step = 0; step < 400; step++) {
+            String name = "s" + random.nextInt(5);
+            boolean exists = swarm.view().service(name).isPresent();
+            switch (exists ? random.nextInt(5) : -1) {
+                case 0 -> swarm.removeService(name);
+                case 1, 2 -> swarm.runTasks(name);
+                default ->
+                    swarm.deploy(routed(
+                            name,
+                            random.ints(0, addresses.size())
+                                    .distinct()
+                                    .limit(random.nextInt(3))
+                                    .mapToObj(i -> addresses.get(i) + options.get(random.nextInt(options.size())))
+                                    .collect(Collectors.joining(" "))));
+            }
+            swarm.advance(Duration.ofSeconds(2));
+
+            assertThat(Site.stored(swarm.view()))
+                    .as("step %d", step)
+                    .isEqualTo(RouteTable.of(swarm.view()).sites());
+        }
     }
 
     @Test

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -17,6 +16,7 @@ import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.network.NameServer;
 import org.skep.api.network.SwarmNetworks;
+import org.skep.api.util.Threads;
 
 /**
  * The DNS server for service discovery. Answers depend on the client: a task resolves only the names on its own
@@ -34,11 +34,7 @@ public final class SwarmNameServer implements NameServer {
     private final HostNameServers hostNameServers;
     private final NetworkMapWaiter waiter;
     private final Map<InetAddress, DnsListeners> listenersByAddress = new ConcurrentHashMap<>();
-    private final ExecutorService connectionExecutor = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "dns");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService connectionExecutor = Threads.unboundedPool("dns");
 
     @Activate
     public SwarmNameServer(@Reference SwarmNetworks networks) {

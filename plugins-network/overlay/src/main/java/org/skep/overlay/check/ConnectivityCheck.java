@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.HostPath;
 import org.skep.api.network.NetworkMap;
+import org.skep.api.util.Threads;
 import org.skep.overlay.config.OverlayNetwork;
 
 /**
@@ -41,11 +41,7 @@ public record ConnectivityCheck(PeerProbe probe, OverlayNetwork overlay, int mtu
                 checks.add(() -> checkHost(host, peerAddress.get()));
             }
         }
-        ExecutorService threads = Executors.newFixedThreadPool(PARALLELISM, task -> {
-            Thread thread = new Thread(task, "overlay-check");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService threads = Threads.pool("overlay-check", PARALLELISM);
         try {
             List<HostPath> paths = new ArrayList<>();
             for (Future<HostPath> result : threads.invokeAll(checks, TIMEOUT_SECONDS, TimeUnit.SECONDS)) {

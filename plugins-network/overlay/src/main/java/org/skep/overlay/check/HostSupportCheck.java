@@ -26,6 +26,7 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.network.HostNetworking;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.PublishedPort;
+import org.skep.api.util.Threads;
 import org.skep.overlay.host.HostSystem;
 import org.skep.overlay.host.LinuxHostSystem;
 import org.slf4j.Logger;
@@ -58,11 +59,7 @@ public final class HostSupportCheck implements HostNetworking {
     private final BundleContext context;
     private final HostSystem host;
     private final String daemonUser;
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread worker = new Thread(task, "overlay-host-check");
-        worker.setDaemon(true);
-        return worker;
-    });
+    private final ScheduledThreadPoolExecutor thread = Threads.scheduler("overlay-host-check");
 
     /** Serializes checks, which share one test interface. */
     private final Object probeLock = new Object();

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
+import org.skep.api.util.Threads;
 import org.skep.control.TaskAccess;
 import org.skep.protocol.reach.ExecInput;
 import org.skep.protocol.reach.WindowSize;
@@ -28,9 +29,7 @@ final class ExecInputPump implements AutoCloseable {
 
     ExecInputPump(InputStream in, TaskAccess.Input commandInput) {
         this.commandInput = commandInput;
-        reader = new Thread(() -> read(in), Thread.currentThread().getName() + "-input");
-        reader.setDaemon(true);
-        reader.start();
+        reader = Threads.start(Thread.currentThread().getName() + "-input", () -> read(in));
     }
 
     private void read(InputStream in) {

@@ -20,6 +20,7 @@ import org.osgi.service.component.annotations.Component;
 import org.skep.api.SkepException;
 import org.skep.api.alert.Delivery;
 import org.skep.api.swarm.SecretValue;
+import org.skep.api.util.Threads;
 
 /** Sends requests to secret URLs. No result or error contains any part of a URL. Thread-safe. */
 @Component(service = HttpSender.class)
@@ -91,9 +92,7 @@ public final class HttpSender {
     /** Runs the call on its own thread, so that one timeout covers the name lookup, the handshake and the response. */
     private Delivery await(HttpCall call) throws InterruptedException {
         FutureTask<HttpCall.Response> task = new FutureTask<>(call);
-        Thread thread = new Thread(task, "skep-alerts-http");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("skep-alerts-http", task);
         try {
             return result(task.get(timeout.toNanos(), TimeUnit.NANOSECONDS));
         } catch (ExecutionException e) {

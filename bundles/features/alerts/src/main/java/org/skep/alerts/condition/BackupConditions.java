@@ -2,7 +2,10 @@ package org.skep.alerts.condition;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.skep.alerts.text.Texts;
 import org.skep.api.alert.Condition;
 import org.skep.api.alert.Severity;
@@ -19,21 +22,26 @@ final class BackupConditions {
 
     private BackupConditions() {}
 
-    static void check(BackupInfo backup, Instant now, ConditionList conditions) {
+    /** Returns when the backup becomes overdue, unless the volume changes. */
+    static Optional<Instant> check(BackupInfo backup, Instant now, Consumer<Condition> found) {
         String prefix = "The backup of volume " + backup.volume();
         if (backup.failure().isPresent()) {
             String summary = prefix + " failed: " + backup.failure().get();
-            conditions.add(warning("backup-failed", backup, summary, Duration.ZERO));
+            found.accept(warning("backup-failed", backup, summary, Duration.ZERO));
         }
         Optional<Instant> unfinished = backup.activeSince().filter(time -> now.isAfter(time.plus(MAX_DURATION)));
         Optional<Instant> missed = backup.nextDue().filter(time -> now.isAfter(time.plus(MAX_START_DELAY)));
         if (unfinished.isPresent()) {
             String summary = prefix + " was queued at " + Texts.time(unfinished.get()) + " and has not finished";
-            conditions.add(warning("backup-overdue", backup, summary, OVERDUE_DELAY));
+            found.accept(warning("backup-overdue", backup, summary, OVERDUE_DELAY));
         } else if (missed.isPresent() && !backup.schedule().isEmpty()) {
             String summary = prefix + " was due at " + Texts.time(missed.get()) + " and has not started";
-            conditions.add(warning("backup-overdue", backup, summary, OVERDUE_DELAY));
+            found.accept(warning("backup-overdue", backup, summary, OVERDUE_DELAY));
         }
+        return Stream.concat(
+                        backup.activeSince().map(time -> time.plus(MAX_DURATION)).stream(),
+                        backup.nextDue().map(time -> time.plus(MAX_START_DELAY)).stream())
+                .min(Comparator.naturalOrder());
     }
 
     private static Condition warning(String type, BackupInfo backup, String summary, Duration delay) {

@@ -36,6 +36,10 @@ final class ConditionList {
         return alert.isPresent() && alert.get().firing();
     }
 
+    int size() {
+        return conditions.size();
+    }
+
     List<Condition> toList() {
         return List.copyOf(conditions);
     }

@@ -45,7 +45,9 @@ final class ServiceConditions {
         return stuckServicesByNodeId.getOrDefault(nodeId, List.of());
     }
 
-    void check(ServiceInfo service) {
+    /** Returns whether the service has converged without a condition. Only a change can cause a condition then. */
+    boolean check(ServiceInfo service) {
+        int before = conditions.size();
         List<TaskInfo> tasks = view.tasks(service.id());
         boolean paused = service.updateState() == ServiceInfo.UpdateState.PAUSED;
         if (paused) {
@@ -64,10 +66,12 @@ final class ServiceConditions {
         if (service.definition().onDemand()) {
             checkRuns(service);
         }
-        if (service.phase() == ServiceInfo.Phase.STUCK) {
+        ServiceInfo.Phase phase = service.phase();
+        if (phase == ServiceInfo.Phase.STUCK) {
             boolean lostTasks = recordLostTasks(service, tasks);
             conditions.addUnless(paused || crashLooping || lostTasks, stuck(service));
         }
+        return phase == ServiceInfo.Phase.CONVERGED && conditions.size() == before;
     }
 
     private boolean isCrashLooping(TaskInfo task) {

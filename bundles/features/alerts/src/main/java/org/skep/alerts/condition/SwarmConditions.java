@@ -1,24 +1,35 @@
 package org.skep.alerts.condition;
 
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.alerts.state.NotifierStatus;
 import org.skep.api.alert.Condition;
 import org.skep.api.alert.ConditionSource;
+import org.skep.api.alert.ConditionTracker;
 import org.skep.api.swarm.NodeInfo;
+import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmChanges;
 import org.skep.api.swarm.SwarmView;
+import org.skep.api.swarm.WorkQueue;
 
 /** The built-in conditions. */
 @Component(service = ConditionSource.class)
 public final class SwarmConditions implements ConditionSource {
 
     private final Swarm swarm;
+    private final WorkQueue changedServices = new WorkQueue(SwarmConditions::affectedServices);
+    private final ConditionTracker backups = new ConditionTracker(SwarmChanges::volumeNames);
+    private final ConditionTracker stacks = new ConditionTracker(SwarmChanges::stackNames);
 
     @Activate
     public SwarmConditions(@Reference Swarm swarm) {
@@ -31,7 +42,7 @@ public final class SwarmConditions implements ConditionSource {
     }
 
     @Override
-    public List<Condition> conditions() {
+    public synchronized List<Condition> conditions() {
         SwarmView view = swarm.localView();
         Instant now = swarm.now();
         ConditionList conditions = new ConditionList(view);
@@ -43,10 +54,38 @@ public final class SwarmConditions implements ConditionSource {
                 .map(NodeInfo::id)
                 .collect(Collectors.toSet());
         ServiceConditions services = new ServiceConditions(view, now, lostNodeIds, conditions);
-        view.services().forEach(services::check);
+        checkServices(view, now, services);
         new NodeConditions(view, lostNodeIds, conditions).check(nodes, services::stuckBecauseOf);
-        view.backups().forEach(backup -> BackupConditions.check(backup, now, conditions));
-        ReleaseConditions.check(view, conditions);
+        backups.conditions(view, now, (volume, found) -> view.backup(volume)
+                        .flatMap(backup -> BackupConditions.check(backup, now, found)))
+                .forEach(conditions::add);
+        stacks.conditions(view, now, (stack, found) -> {
+                    ReleaseConditions.check(view.releases(stack)).ifPresent(found);
+                    return Optional.empty();
+                })
+                .forEach(conditions::add);
         return conditions.toList();
+    }
+
+    private void checkServices(SwarmView view, Instant now, ServiceConditions services) {
+        List<String> ids = changedServices.pending(view, now);
+        Set<String> unhealthy = new HashSet<>();
+        for (ServiceInfo service : ids.stream()
+                .flatMap(id -> view.service(id).stream())
+                .sorted(Comparator.comparing(ServiceInfo::name))
+                .toList()) {
+            if (!services.check(service)) {
+                unhealthy.add(service.id());
+            }
+        }
+        ids.forEach(id -> changedServices.done(id, Optional.of(now).filter(again -> unhealthy.contains(id))));
+    }
+
+    /** A node affects the services of its tasks, and the global services that have no task on the node. */
+    private static List<String> affectedServices(SwarmChanges changes) {
+        return (changes.nodeIds().isEmpty()
+                        ? Stream.concat(changes.serviceIds().stream(), changes.serviceIdsOfTasks().stream())
+                        : changes.view().services().stream().map(ServiceInfo::id))
+                .toList();
     }
 }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import org.skep.api.util.Threads;
 
 /**
  * A call of a source or a channel on its own thread, so that a call that hangs does not block a controller. Only
@@ -22,8 +23,7 @@ final class BackgroundCall<T> {
 
     private BackgroundCall(String threadName, Callable<T> callable, Instant now) {
         task = new FutureTask<>(callable);
-        thread = new Thread(task, threadName);
-        thread.setDaemon(true);
+        thread = Threads.create(threadName, task);
         startedAt = now;
     }
 

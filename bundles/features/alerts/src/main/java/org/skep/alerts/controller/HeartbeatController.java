@@ -1,6 +1,7 @@
 package org.skep.alerts.controller;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
@@ -27,6 +28,7 @@ public final class HeartbeatController implements Controller {
 
     private final HttpSender http;
     private Delivery lastResult = new Delivery.Sent();
+    private Instant lastRequest = Instant.EPOCH;
 
     @Activate
     public HeartbeatController(@Reference HttpSender http) {
@@ -40,17 +42,22 @@ public final class HeartbeatController implements Controller {
 
     @Override
     public Set<Topic> topics() {
-        return Set.of();
+        return Set.of(Topic.RESOURCES);
     }
 
     @Override
     public Optional<Duration> reconcile(Swarm swarm) throws InterruptedException {
         String url = swarm.localView().setting(AlertSettings.HEARTBEAT_URL);
         // The heartbeat of a rehearsal would hide an outage of the original swarm.
-        if (!url.isEmpty() && swarm.localView().restoreMode() != RestoreMode.REHEARSAL) {
+        if (url.isEmpty() || swarm.localView().restoreMode() == RestoreMode.REHEARSAL) {
+            return Optional.empty();
+        }
+        Instant now = swarm.now();
+        if (now.isBefore(lastRequest) || !now.isBefore(lastRequest.plus(INTERVAL))) {
+            lastRequest = now;
             log(http.get(new SecretValue(url)));
         }
-        return Optional.of(INTERVAL);
+        return Optional.of(Duration.between(now, lastRequest.plus(INTERVAL)));
     }
 
     private void log(Delivery result) {

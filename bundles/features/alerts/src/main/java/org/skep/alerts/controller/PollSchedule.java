@@ -3,7 +3,7 @@ package org.skep.alerts.controller;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Limits the share of time that polls take, because a poll reads every task of the swarm. Not thread-safe. */
+/** Limits the share of time that polls take, because a source may read every task of the swarm. Not thread-safe. */
 final class PollSchedule {
 
     private static final int INTERVAL_PER_POLL_TIME = 50;

@@ -17,6 +17,8 @@ import org.skep.api.swarm.Topic;
 import org.skep.backups.state.Job;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.volume.BackupTargets;
+import org.skep.protocol.Volume;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 
 /** Stores the {@link Findings} for the dashboard and the alerts, which cannot wait for a repository. */
@@ -25,6 +27,12 @@ public final class InspectionController implements Controller {
 
     private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
     private static final Duration MAX_AGE = Duration.ofHours(1);
+
+    /** The IDs of the runs that have deleted snapshots. */
+    private static final TableIndex<Volume> FORGET_RUNS =
+            TableIndex.of(volume -> volume.getBackup().getRunsList().stream()
+                    .filter(run -> run.hasForget() && run.hasFinishedAt())
+                    .map(run -> run.getId()));
 
     private final Supplier<View> state;
     private final BackupInspector inspector;
@@ -45,7 +53,7 @@ public final class InspectionController implements Controller {
 
     @Override
     public Set<Topic> topics() {
-        return Set.of();
+        return Set.of(Topic.SECRETS);
     }
 
     @Override
@@ -63,7 +71,8 @@ public final class InspectionController implements Controller {
             inspected = changes;
             due = swarm.now().plus(MAX_AGE);
         }
-        return Optional.of(POLL_INTERVAL);
+        // A new target is a change of a secret.
+        return changes.isEmpty() && inspected.isEmpty() ? Optional.empty() : Optional.of(POLL_INTERVAL);
     }
 
     /** Returns values that differ after each change to a target or its backups; empty without any target. */
@@ -71,10 +80,7 @@ public final class InspectionController implements Controller {
         Set<Object> changes = new HashSet<>(new BackupTargets(state.get()).list());
         plugin.resources(Job.RESULT)
                 .forEach(result -> changes.add(result.value().runId()));
-        state.get().volumes().all().stream()
-                .flatMap(volume -> volume.getBackup().getRunsList().stream())
-                .filter(run -> run.hasForget() && run.hasFinishedAt())
-                .forEach(run -> changes.add(run.getId()));
+        changes.addAll(state.get().volumes().by(FORGET_RUNS).keys());
         return changes;
     }
 

@@ -25,6 +25,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 
 /** Reports failed and overdue backups and restore tests, and the volumes that a restore has left to the user. */
@@ -41,6 +42,9 @@ public final class SwarmBackupConditions implements ConditionSource {
 
     private static final Duration STALL_DELAY = Duration.ofHours(1);
     private static final Duration RESTORE_DELAY = Duration.ofHours(1);
+
+    private static final TableIndex<Volume> AFFECTED_VOLUMES = TableIndex.matching(volume -> volume.hasPendingRestore()
+            || !VolumeLocations.inState(volume, VolumeLocation.State.OUTDATED).isEmpty());
 
     private final Swarm swarm;
     private final Supplier<View> state;
@@ -90,7 +94,7 @@ public final class SwarmBackupConditions implements ConditionSource {
                         "swarm",
                         "A backup cannot be restored: " + problem.message(),
                         MISSING_DELAY)));
-        for (Volume volume : state.get().volumes().all()) {
+        for (Volume volume : state.get().volumes().by(AFFECTED_VOLUMES).stream().toList()) {
             String name = Names.of(volume);
             if (volume.hasPendingRestore()) {
                 conditions.add(warning(

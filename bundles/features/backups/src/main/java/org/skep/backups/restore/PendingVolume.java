@@ -2,8 +2,8 @@ package org.skep.backups.restore;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
-import org.skep.backups.coverage.DataInventory;
 import org.skep.control.server.NodeCall;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
@@ -13,6 +13,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.store.View;
+import org.skep.store.volume.VolumeIndexes;
 import org.skep.store.volume.VolumeLease;
 
 /** A volume that waits for a snapshot. */
@@ -25,8 +26,9 @@ public record PendingVolume(Volume volume) {
     private static final Duration SLOW_RETRY_DELAY = Duration.ofHours(1);
 
     public static List<PendingVolume> all(View view) {
-        return new DataInventory(view)
-                .volumes()
+        return view.volumes().by(VolumeIndexes.PENDING_RESTORES).stream()
+                .filter(volume -> !volume.getPendingDelete())
+                .sorted(Comparator.comparing(Names::of))
                 .map(PendingVolume::new)
                 .filter(pending -> !pending.snapshot().isEmpty())
                 .toList();

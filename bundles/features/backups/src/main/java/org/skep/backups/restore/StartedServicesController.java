@@ -14,6 +14,7 @@ import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.Topic;
 import org.skep.control.server.ManagerStore;
 import org.skep.protocol.Volume;
+import org.skep.store.volume.VolumeIndexes;
 
 /** Returns a restored service to the usual placement once the service runs on its data. */
 @Component
@@ -40,8 +41,9 @@ public final class StartedServicesController implements Controller {
 
     @Override
     public Optional<Duration> reconcile(Swarm swarm) {
-        List<Volume> restored = store.localView().volumes().all().stream()
-                .filter(volume -> volume.getRestoredForCount() > 0 && !volume.hasPendingRestore())
+        List<Volume> restored = store.localView().volumes().by(VolumeIndexes.RESTORED_FOR).stream()
+                .distinct()
+                .filter(volume -> !volume.hasPendingRestore())
                 .toList();
         if (restored.isEmpty()) {
             return Optional.empty();

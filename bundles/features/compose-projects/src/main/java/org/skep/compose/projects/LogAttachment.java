@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
+import org.skep.api.util.Threads;
 import org.skep.control.Logs;
 import org.skep.control.access.Principal;
 import org.skep.control.status.TaskStatuses;
@@ -44,9 +45,7 @@ public record LogAttachment(ProjectServices projectServices, Session session, bo
                     .print(services(serviceIds), followAllLinesSince(startTime));
             return null;
         });
-        Thread logThread = new Thread(() -> printLogs(logs), "compose-up-logs");
-        logThread.setDaemon(true);
-        logThread.start();
+        Thread logThread = Threads.start("compose-up-logs", () -> printLogs(logs));
         try {
             Set<String> reportedTaskIds = new HashSet<>();
             WaitLoop.every(POLL_INTERVAL, () -> services(serviceIds))

@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.api.swarm.SwarmChanges;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.text.Durations;
 
@@ -24,14 +26,14 @@ record FollowedTag(ServiceInfo service, Duration interval, TagState state) {
 
     private static final Duration MAX_RETRY_DELAY = Duration.ofHours(1);
 
-    static List<FollowedTag> all(SwarmView view) {
-        return view.services().stream()
-                .flatMap(service -> of(service, view).stream())
+    /** Returns the names of the services whose definition or tag state have changed. */
+    static List<String> changed(SwarmChanges changes) {
+        return Stream.concat(changes.serviceNames().stream(), changes.resourceNames(TagState.TYPE).stream())
                 .toList();
     }
 
-    static Optional<FollowedTag> find(SwarmView view, String serviceId) {
-        return view.service(serviceId).flatMap(service -> of(service, view));
+    static Optional<FollowedTag> find(SwarmView view, String idOrName) {
+        return view.service(idOrName).flatMap(service -> of(service, view));
     }
 
     private static Optional<FollowedTag> of(ServiceInfo service, SwarmView view) {

@@ -2,14 +2,13 @@ package org.skep.image.updates;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -17,11 +16,11 @@ import org.skep.api.SkepException;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.ImageResolver;
 import org.skep.api.swarm.Operations;
-import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.Topic;
+import org.skep.api.swarm.WorkQueue;
 
 /** Queries the registries for the followed tags that are due, and updates the services. */
 @Component
@@ -36,6 +35,7 @@ public final class TagController implements Controller {
     private static final int MAX_ERROR_LENGTH = 400;
 
     private final ImageResolver resolver;
+    private final WorkQueue queue = new WorkQueue(FollowedTag::changed);
     private Operations operations;
     private Instant lastStart;
 
@@ -67,29 +67,35 @@ public final class TagController implements Controller {
         if (view.restoreMode() != RestoreMode.NONE) {
             return Optional.empty();
         }
-        List<FollowedTag> followed = FollowedTag.all(view);
-        Set<String> names = followed.stream().map(FollowedTag::name).collect(Collectors.toSet());
-        for (Resource<TagState> stored : view.resources(TagState.TYPE)) {
-            if (!names.contains(stored.name())) {
-                swarm.update(tx -> tx.delete(TagState.TYPE, stored.name()));
-            }
-        }
-        for (FollowedTag tag : followed) {
-            if (tag.shouldUpdate() || !view.get(TagState.TYPE, tag.name()).equals(Optional.of(tag.state()))) {
-                update(swarm, tag);
-            }
-        }
         Instant now = swarm.now();
-        List<FollowedTag> due =
-                followed.stream().filter(tag -> tag.untilCheck(now).isZero()).toList();
+        List<FollowedTag> due = new ArrayList<>();
+        Optional<Duration> delay = queue.process(view, now, name -> {
+            Optional<FollowedTag> tag = synchronize(swarm, view, name);
+            tag.filter(found -> found.untilCheck(now).isZero()).ifPresent(due::add);
+            return tag.map(found -> now.plus(found.untilCheck(now)));
+        });
         if (due.isEmpty()) {
-            return followed.stream().map(tag -> tag.untilCheck(now)).min(Comparator.naturalOrder());
+            return delay;
         }
         if (!running && Duration.between(lastStart, now).abs().compareTo(PAUSE) >= 0) {
             lastStart = now;
             operations.start(OPERATION, TIMEOUT, own -> check(own, due));
         }
         return Optional.of(PAUSE);
+    }
+
+    /** Updates the service and its stored state if necessary. Returns empty if the service follows no tag. */
+    private static Optional<FollowedTag> synchronize(Swarm swarm, SwarmView view, String name)
+            throws InterruptedException {
+        Optional<FollowedTag> tag =
+                FollowedTag.find(view, name).filter(found -> found.name().equals(name));
+        Optional<TagState> stored = view.get(TagState.TYPE, name);
+        if (tag.isEmpty() && stored.isPresent()) {
+            swarm.update(tx -> tx.delete(TagState.TYPE, name));
+        } else if (tag.isPresent() && (tag.get().shouldUpdate() || !stored.equals(tag.map(FollowedTag::state)))) {
+            update(swarm, tag.get());
+        }
+        return tag;
     }
 
     private static void update(Swarm swarm, FollowedTag seen) throws InterruptedException {

@@ -11,7 +11,6 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeBackupSummary;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.protocol.volume.VolumeBackupStatus;
-import org.skep.store.View;
 
 /** Presents the backup status of volumes to plug-ins. */
 final class BackupInfos {
@@ -20,9 +19,8 @@ final class BackupInfos {
 
     private BackupInfos() {}
 
-    static List<BackupInfo> of(View view) {
-        return view.volumes().all().stream()
-                .filter(volume -> !volume.getPendingDelete())
+    static List<BackupInfo> of(Stream<Volume> volumes) {
+        return volumes.filter(volume -> !volume.getPendingDelete())
                 .filter(volume -> volume.getSpec().hasBackup()
                         || volume.getBackup().hasLastBackup()
                         || backupRuns(volume).findAny().isPresent())

@@ -5,9 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.api.command.StackScope;
 import org.skep.api.swarm.BackupInfo;
+import org.skep.api.swarm.Index;
+import org.skep.api.swarm.Indexed;
 import org.skep.api.swarm.ManagerHealth;
 import org.skep.api.swarm.NodeInfo;
 import org.skep.api.swarm.ReleaseInfo;
@@ -18,6 +21,7 @@ import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Setting;
+import org.skep.api.swarm.SwarmChanges;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.TaskInfo;
 import org.skep.control.server.authz.StackView;
@@ -32,8 +36,11 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.store.Capacity;
+import org.skep.store.Dependents;
 import org.skep.store.Quorum;
+import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 import org.skep.store.volume.DrainRules;
 
@@ -71,6 +78,22 @@ class PluginView implements SwarmView {
     }
 
     @Override
+    public List<ServiceInfo> services(String stack) {
+        return new Dependents(view)
+                .ofStack(stack)
+                .sorted(Comparator.comparing(Names::of))
+                .map(this::toServiceInfo)
+                .toList();
+    }
+
+    @Override
+    public Indexed<ServiceInfo> servicesBy(Index<ServiceInfo> index) {
+        return view.services()
+                .by(new TableIndex<>(index, "", service -> index.keys(StoredServiceInfo.withoutState(service))))
+                .transform(services -> services.map(this::toServiceInfo));
+    }
+
+    @Override
     public Optional<ServiceInfo> service(String idOrName) {
         return findService(idOrName).map(this::toServiceInfo);
     }
@@ -105,7 +128,12 @@ class PluginView implements SwarmView {
 
     @Override
     public List<ReleaseInfo> releases() {
-        return ReleaseInfos.of(view);
+        return ReleaseInfos.of(Revisions.ofAllStacks(view));
+    }
+
+    @Override
+    public List<ReleaseInfo> releases(String stack) {
+        return ReleaseInfos.of(Revisions.of(view, Revisions.ofStack(stack)));
     }
 
     @Override
@@ -149,7 +177,12 @@ class PluginView implements SwarmView {
 
     @Override
     public List<BackupInfo> backups() {
-        return BackupInfos.of(view);
+        return BackupInfos.of(view.volumes().all().stream());
+    }
+
+    @Override
+    public Optional<BackupInfo> backup(String volume) {
+        return BackupInfos.of(view.volumes().named(volume).stream()).stream().findFirst();
     }
 
     @Override
@@ -165,6 +198,20 @@ class PluginView implements SwarmView {
         return listResources(PluginResources.prefix(owner, type.kind())).stream()
                 .map(resource -> PluginResources.decode(resource, type))
                 .toList();
+    }
+
+    @Override
+    public <T extends Record> Indexed<T> resourcesBy(ResourceType<T> type, Index<T> index) {
+        Function<PluginResource, T> value =
+                resource -> PluginResources.decode(resource, type).value();
+        return view.pluginResources()
+                .by(new TableIndex<>(index, PluginResources.prefix(owner, type.kind()), value.andThen(index::keys)))
+                .transform(resources -> resources.map(value));
+    }
+
+    @Override
+    public SwarmChanges changesSince(Optional<SwarmChanges.Position> earlier) {
+        return new PluginChanges(this, earlier);
     }
 
     List<PluginResource> listResources(String prefix) {

@@ -8,14 +8,13 @@ import org.skep.protocol.Times;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.store.Revisions;
-import org.skep.store.View;
 
 /** Presents the releases of stacks to plug-ins. */
 final class ReleaseInfos {
     private ReleaseInfos() {}
 
-    static List<ReleaseInfo> of(View view) {
-        return Revisions.ofAllStacks(view).stream()
+    static List<ReleaseInfo> of(List<Revision> revisions) {
+        return revisions.stream()
                 .map(ReleaseInfos::of)
                 .sorted(Comparator.comparing(ReleaseInfo::stack)
                         .thenComparing(ReleaseInfo::number, Comparator.reverseOrder()))

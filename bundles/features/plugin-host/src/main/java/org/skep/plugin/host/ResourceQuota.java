@@ -1,8 +1,11 @@
 package org.skep.plugin.host;
 
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.extension.PluginResources;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 
 /**
@@ -20,16 +23,16 @@ public record ResourceQuota(long resources, long bytes) {
     private static final int RESERVED_RESOURCES = 1_000;
     private static final long RESERVED_BYTES = 1 << 20;
 
+    private static final Object COUNT_INDEX = new Object();
+    private static final Object SIZE_INDEX = new Object();
+
     static ResourceQuota of(View view, String owner) {
-        long resources = 0;
-        long bytes = 0;
-        for (PluginResource resource : view.pluginResources().withIdPrefix(PluginResources.prefix(owner))) {
-            if (!PluginResources.isReserved(resource)) {
-                resources++;
-                bytes += size(resource);
-            }
-        }
-        return new ResourceQuota(resources, bytes);
+        Function<PluginResource, Stream<String>> counted =
+                resource -> PluginResources.isReserved(resource) ? Stream.empty() : Stream.of("");
+        String prefix = PluginResources.prefix(owner);
+        return new ResourceQuota(
+                view.pluginResources().weight(new TableIndex<>(COUNT_INDEX, prefix, counted)),
+                view.pluginResources().weight(new TableIndex<>(SIZE_INDEX, prefix, counted, ResourceQuota::size)));
     }
 
     private static long size(PluginResource resource) {

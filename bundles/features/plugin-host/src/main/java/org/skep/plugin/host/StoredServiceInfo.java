@@ -2,6 +2,7 @@ package org.skep.plugin.host;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.skep.api.swarm.RevisionInfo;
@@ -27,6 +28,15 @@ import org.skep.store.View;
 
 /** Presents a service to plug-ins. */
 record StoredServiceInfo(Service service, View view, Instant now) implements ServiceInfo {
+
+    /** Returns the service for an index, whose keys must not depend on other objects. */
+    static ServiceInfo withoutState(Service service) {
+        return new StoredServiceInfo(service, null, null);
+    }
+
+    private View state() {
+        return Objects.requireNonNull(view, "the keys of an index cannot depend on a service's tasks or revisions");
+    }
 
     @Override
     public String id() {
@@ -62,7 +72,7 @@ record StoredServiceInfo(Service service, View view, Instant now) implements Ser
 
     @Override
     public List<RevisionInfo> revisions() {
-        return Revisions.of(view, id()).stream()
+        return Revisions.of(state(), id()).stream()
                 .map(revision -> new RevisionInfo(
                         revision.getNumber(),
                         Times.instant(revision.getMeta().getCreatedAt()),
@@ -87,7 +97,7 @@ record StoredServiceInfo(Service service, View view, Instant now) implements Ser
     }
 
     private ServiceState serviceState() {
-        return ServiceState.of(service, view.tasks().ofService(id()), view.nodes()::get, now);
+        return ServiceState.of(service, state().tasks().ofService(id()), view.nodes()::get, now);
     }
 
     @Override

@@ -42,7 +42,7 @@ class BackupInfosTest {
                 tx.create(Volume.newBuilder().setId("without-backups").build());
             });
 
-            assertThat(BackupInfos.of(store.view()))
+            assertThat(BackupInfos.of(store.view().volumes().all().stream()))
                     .containsExactly(new BackupInfo(
                             "data",
                             Optional.empty(),

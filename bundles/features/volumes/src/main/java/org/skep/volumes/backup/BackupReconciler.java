@@ -2,13 +2,14 @@ package org.skep.volumes.backup;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.osgi.service.component.ComponentConstants;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -17,6 +18,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.swarm.Indexed;
 import org.skep.control.schedule.CronSchedule;
 import org.skep.control.server.volume.RetentionGuard;
 import org.skep.protocol.Cluster;
@@ -34,6 +36,8 @@ import org.skep.protocol.volume.VolumeBackupStatus;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Store;
+import org.skep.store.Table;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 import org.skep.store.loop.Loop;
 import org.skep.store.loop.Loops;
@@ -55,6 +59,17 @@ public final class BackupReconciler implements Reconciler {
     private static final Duration MAX_TIMER_DELAY = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupReconciler.class);
+
+    /** The volumes with a queued or running operation, or with a schedule that the status does not reflect yet. */
+    private static final TableIndex<Volume> UNSETTLED =
+            TableIndex.matching(volume -> BackupRuns.active(volume).isPresent() || hasNewSchedule(volume));
+
+    /** The scheduled volumes, sorted by their due times. */
+    private static final TableIndex<Volume> BY_DUE_TIME = TableIndex.of(volume -> volume.getBackup()
+                    .hasNextRunAt()
+            ? Stream.of(String.format(
+                    Locale.ROOT, "%019d", volume.getBackup().getNextRunAt().getSeconds()))
+            : Stream.empty());
 
     private final Store store;
     private final NodeRequestBroker broker;
@@ -97,7 +112,7 @@ public final class BackupReconciler implements Reconciler {
     /** No new leader takes over, so stopped tasks would otherwise wait for the locks to expire. */
     private void releaseVolumes() throws InterruptedException {
         try {
-            for (Volume volume : store.view().volumes().all()) {
+            for (Volume volume : store.view().volumes().by(UNSETTLED).stream().toList()) {
                 if (BackupRuns.active(volume).isPresent()) {
                     BackupRuns.update(store, volume.getId(), this::suspendRun);
                 }
@@ -157,7 +172,10 @@ public final class BackupReconciler implements Reconciler {
         startTimes.keySet().retainAll(threads.keySet());
         Instant now = timers.now();
         endRestoreHolds(now);
-        for (Volume volume : store.view().volumes().all()) {
+        Table<Volume> volumes = store.view().volumes();
+        Stream<Volume> due = volumes.by(BY_DUE_TIME).stream().takeWhile(volume -> isDue(volume.getBackup(), now));
+        for (Volume volume :
+                Stream.concat(volumes.by(UNSETTLED).stream(), due).distinct().toList()) {
             if (!advance(volume, now).equals(volume)) {
                 BackupRuns.update(store, volume.getId(), current -> advance(current, now));
             }
@@ -205,8 +223,7 @@ public final class BackupReconciler implements Reconciler {
     private static Volume advanceSchedule(Volume volume, Instant now) {
         VolumeBackupPolicy policy = volume.getSpec().getBackup();
         VolumeBackupStatus status = volume.getBackup();
-        if (!policy.getSchedule().equals(status.getSchedule())
-                || !policy.getTimezone().equals(status.getTimezone())) {
+        if (hasNewSchedule(volume)) {
             return withNextRun(volume, now);
         }
         if (!isDue(status, now) || BackupRuns.active(volume).isPresent()) {
@@ -217,6 +234,12 @@ public final class BackupReconciler implements Reconciler {
                 .setScheduled(true)
                 .addAllUsers(status.getUsersList());
         return withNextRun(BackupRuns.queue(volume, run, now), now);
+    }
+
+    private static boolean hasNewSchedule(Volume volume) {
+        VolumeBackupPolicy policy = volume.getSpec().getBackup();
+        return !policy.getSchedule().equals(volume.getBackup().getSchedule())
+                || !policy.getTimezone().equals(volume.getBackup().getTimezone());
     }
 
     private static boolean isDue(VolumeBackupStatus status, Instant now) {
@@ -244,7 +267,7 @@ public final class BackupReconciler implements Reconciler {
     }
 
     private void startQueuedRuns() throws InterruptedException {
-        Collection<Volume> volumes = store.view().volumes().all();
+        List<Volume> volumes = store.view().volumes().by(UNSETTLED).stream().toList();
         long running = volumes.stream()
                 .filter(volume -> hasRun(volume, VolumeBackupRun.State.RUNNING)
                         && !hasStalled(volume.getBackup().getRuns(0)))
@@ -306,16 +329,17 @@ public final class BackupReconciler implements Reconciler {
     /** The timer also detects a run whose thread ended without writing a result. */
     private void setTimer(Instant now) {
         timer.cancel();
-        Optional<Duration> untilDue = store.view().volumes().all().stream()
-                .filter(volume -> volume.getBackup().hasNextRunAt())
-                .map(volume ->
-                        Duration.between(now, Times.instant(volume.getBackup().getNextRunAt())))
-                .map(delay -> delay.compareTo(Duration.ZERO) > 0 && delay.compareTo(MAX_TIMER_DELAY) < 0
-                        ? delay
-                        : MAX_TIMER_DELAY)
-                .min(Comparator.naturalOrder());
-        if (untilDue.isPresent() || !threads.isEmpty()) {
-            timer = timers.after(untilDue.orElse(MAX_TIMER_DELAY), this::reconcile);
+        Indexed<Volume> scheduled = store.view().volumes().by(BY_DUE_TIME);
+        if (!scheduled.keys().isEmpty() || !threads.isEmpty()) {
+            // A volume that is already due waits for its active run, whose end is a change.
+            Duration delay = scheduled.stream()
+                    .filter(volume -> !isDue(volume.getBackup(), now))
+                    .findFirst()
+                    .map(volume -> Duration.between(
+                            now, Times.instant(volume.getBackup().getNextRunAt())))
+                    .filter(untilDue -> untilDue.compareTo(MAX_TIMER_DELAY) < 0)
+                    .orElse(MAX_TIMER_DELAY);
+            timer = timers.after(delay, this::reconcile);
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.control.server.volume.LocationSchedule;
 import org.skep.control.server.volume.VolumeNodes;
+import org.skep.control.server.volume.VolumePoller;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Volume;
@@ -38,7 +39,7 @@ final class LeftoverCleaner {
 
     void run() throws InterruptedException {
         View view = store.view();
-        for (Volume volume : view.volumes().all()) {
+        for (Volume volume : VolumePoller.volumesOnNodes(view).stream().toList()) {
             if (VolumeLease.isIdle(volume)) {
                 cleanUpRestores(volume, view);
             }

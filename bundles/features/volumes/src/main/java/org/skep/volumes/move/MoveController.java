@@ -2,7 +2,6 @@ package org.skep.volumes.move;
 
 import java.util.EnumSet;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.osgi.service.component.ComponentConstants;
 import org.osgi.service.component.annotations.Activate;
@@ -11,7 +10,8 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.SkepException;
-import org.skep.control.server.volume.LocationSchedule;
+import org.skep.api.util.Threads;
+import org.skep.control.server.volume.VolumePoller;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Kind;
@@ -35,12 +35,9 @@ public final class MoveController {
     private final NodeRequestBroker broker;
     private final Loop loop;
     private final Loop cleanupLoop;
-    private final ExecutorService moves = Executors.newFixedThreadPool(MAX_CONCURRENT_MOVES, work -> {
-        Thread thread = new Thread(work, "skep-volume-move");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService moves = Threads.pool("skep-volume-move", MAX_CONCURRENT_MOVES);
     private StoreLoop storeLoop;
+    private StoreLoop cleanupStoreLoop;
 
     @Activate
     public MoveController(@Reference Store store, @Reference Loops loops, @Reference NodeRequestBroker broker) {
@@ -53,12 +50,17 @@ public final class MoveController {
     @Activate
     public void start() {
         storeLoop = new StoreLoop(loop, store, EnumSet.of(Kind.VOLUME), new VolumeMover(store, broker, loop, moves));
-        LocationSchedule.repeat(cleanupLoop, new LeftoverCleaner(store, broker, cleanupLoop::now)::run);
+        cleanupStoreLoop = new StoreLoop(
+                cleanupLoop,
+                store,
+                EnumSet.of(Kind.VOLUME),
+                new VolumePoller(store, new LeftoverCleaner(store, broker, cleanupLoop::now)::run));
     }
 
     @Deactivate
     public void close(int reason) throws InterruptedException {
         storeLoop.close();
+        cleanupStoreLoop.close();
         loop.close();
         moves.shutdownNow();
         cleanupLoop.close();

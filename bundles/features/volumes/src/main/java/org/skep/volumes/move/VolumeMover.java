@@ -16,6 +16,7 @@ import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Loop;
 import org.skep.store.loop.Reconciler;
+import org.skep.store.volume.VolumeIndexes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,7 @@ final class VolumeMover implements Reconciler {
 
     @Override
     public void resync(View view) {
-        view.volumes().all().stream()
+        view.volumes().by(VolumeIndexes.MOVES).stream()
                 .filter(VolumeLocations::isMoving)
                 .collect(Collectors.groupingBy(volume -> volume.getMove().getId()))
                 .forEach((id, group) -> {

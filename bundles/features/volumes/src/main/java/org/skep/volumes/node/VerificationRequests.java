@@ -1,7 +1,6 @@
 package org.skep.volumes.node;
 
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -13,6 +12,7 @@ import org.skep.agent.request.VolumeDirectories;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.NodeRuntime;
+import org.skep.api.util.Threads;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.session.WorkerSession;
@@ -28,8 +28,11 @@ public final class VerificationRequests implements NodeRequestProvider {
     private static final long CLOSE_TIMEOUT_SECONDS = 30;
 
     private final VolumeVerifier verifier;
-    private final ExecutorService executor =
-            Executors.newCachedThreadPool(work -> new Thread(work, "skep-restore-test"));
+    private final ExecutorService executor = Threads.unboundedPool("skep-restore-test");
+    private boolean cleaningUp;
+
+    /** Whether a request has arrived that may not have created its files yet. */
+    private boolean requested;
 
     @Activate
     public VerificationRequests(
@@ -38,17 +41,28 @@ public final class VerificationRequests implements NodeRequestProvider {
     }
 
     @Activate
-    void startCleanUp() {
-        executor.execute(() -> {
-            try {
-                while (!executor.isShutdown()) {
-                    verifier.removeLeftovers();
-                    TimeUnit.SECONDS.sleep(CLEAN_UP_INTERVAL_SECONDS);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+    synchronized void startCleanUp() {
+        if (!cleaningUp) {
+            cleaningUp = true;
+            executor.execute(this::cleanUp);
+        }
+    }
+
+    private void cleanUp() {
+        try {
+            do {
+                verifier.removeLeftovers();
+                TimeUnit.SECONDS.sleep(CLEAN_UP_INTERVAL_SECONDS);
+            } while (continueCleanUp());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized boolean continueCleanUp() {
+        cleaningUp = !executor.isShutdown() && (requested || verifier.hasTests());
+        requested = false;
+        return cleaningUp;
     }
 
     @Override
@@ -61,6 +75,8 @@ public final class VerificationRequests implements NodeRequestProvider {
                 .setVolumeBackup(verifier.handle(volumes, request.getVolumeVerification()))
                 .build());
         task.start(executor, session.converse(request.getId(), task));
+        requested = true;
+        startCleanUp();
         return true;
     }
 

@@ -117,6 +117,12 @@ final class VolumeVerifier {
         }
     }
 
+    /** Whether a test is running, or has left files behind. */
+    boolean hasTests() {
+        String[] names = tests.toFile().list();
+        return !running.isEmpty() || names != null && names.length > 0;
+    }
+
     private void remove(String name, boolean repeatLater) {
         try {
             if (driver.joinsNetworks()) {

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.Threads;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Times;
 import org.skep.protocol.volume.SnapshotHold;
@@ -354,8 +355,7 @@ public final class ResticRepository {
         Process process = start(workingDirectory, arguments);
         ResticOutput output = new ResticOutput();
         InputStream messages = printsData(arguments) ? process.getErrorStream() : process.getInputStream();
-        Thread reader = new Thread(() -> readOutput(messages, output), "skep-restic-output");
-        reader.setDaemon(true);
+        Thread reader = Threads.create("skep-restic-output", () -> readOutput(messages, output));
         try {
             reader.start();
             sendPassword(process, output);

@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.Threads;
 
 /** An installed program that a check asks for its version or status. */
 public record Program(Path file) {
@@ -44,9 +45,7 @@ public record Program(Path file) {
         FutureTask<byte[]> output = new FutureTask<>(process.getInputStream()::readAllBytes);
         try {
             process.getOutputStream().close();
-            Thread reader = new Thread(output, "skep-program-output");
-            reader.setDaemon(true);
-            reader.start();
+            Threads.start("skep-program-output", output);
             return new Result(process.waitFor(), new String(output.get(), StandardCharsets.UTF_8));
         } catch (ExecutionException e) {
             throw new IOException("cannot read the output of " + file, e.getCause());

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.skep.api.util.Threads;
 
 /** Opens a file on this host whose path a user supplied. */
 public final class NamedFile {
@@ -41,17 +42,13 @@ public final class NamedFile {
     /** Opens the pipe on another thread, because opening a pipe blocks uninterruptibly until the pipe has a writer. */
     private static InputStream openPipe(Path path) throws IOException {
         CompletableFuture<InputStream> opened = new CompletableFuture<>();
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        opened.complete(Channels.newInputStream(Files.newByteChannel(path)));
-                    } catch (IOException e) {
-                        opened.completeExceptionally(e);
-                    }
-                },
-                "skep-pipe");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("skep-pipe", () -> {
+            try {
+                opened.complete(Channels.newInputStream(Files.newByteChannel(path)));
+            } catch (IOException e) {
+                opened.completeExceptionally(e);
+            }
+        });
         try {
             return opened.get();
         } catch (ExecutionException e) {

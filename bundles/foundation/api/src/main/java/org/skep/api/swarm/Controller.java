@@ -34,7 +34,7 @@ public interface Controller {
     /**
      * Compares the state with the desired state, and makes the necessary changes. Called at the start, after changes,
      * and when the returned delay has passed. One call may cover several changes. A call that a change causes starts at
-     * least 100 ms after the previous call.
+     * least 100 ms after the previous call. Use a {@link WorkQueue} to process only the objects that have changed.
      *
      * @param swarm rejects writes with {@code NO_LEADER}, and closes its watches, once this leadership has ended or
      *     the controller has failed. The {@code Swarm} service gives no such protection.

@@ -2,6 +2,7 @@ package org.skep.api.swarm;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -26,6 +27,15 @@ public interface SecretReferences {
     /** Returns the uses by a service's options. Also called for old revisions that still serve or may return. */
     default List<Use> ofService(ServiceDefinition service) {
         return List.of();
+    }
+
+    /**
+     * Returns the names of the services whose {@linkplain ServiceInfo#servingDefinitions serving} or current definitions
+     * may use the secret, for example from an {@link Index}. If the result is empty, Skep passes every service to
+     * {@link #ofService}.
+     */
+    default Optional<Set<String>> findServices(String secret) {
+        return Optional.empty();
     }
 
     /** Returns the uses by the plug-in's resources and settings. */

@@ -20,7 +20,7 @@ public interface ServiceExtension {
      * Checks a new or changed service that has at least one of the options. Called on the leader.
      *
      * @param others all other services, as they will be after the change, and their old revisions that still serve or
-     *     that the rollback of a failed release restores
+     *     that the rollback of a failed release restores. {@link Index#on} finds services without reading the whole list.
      * @throws org.skep.api.SkepException to reject the change
      */
     default void validate(ServiceDefinition service, List<ServiceDefinition> others) {}

@@ -9,6 +9,10 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface ServiceInfo {
 
+    /** The services that have a {@link #checkedUpdate}. */
+    Index<ServiceInfo> CHECKED_UPDATES =
+            Index.matching(service -> service.checkedUpdate().isPresent());
+
     /** The progress of a service toward its specification. */
     enum Phase {
         CONVERGED,

@@ -23,12 +23,18 @@ public interface SwarmView {
     /** Returns all services, sorted by name. */
     List<ServiceInfo> services();
 
-    /** Returns the services of one stack. */
+    /** Returns the services of one stack, sorted by name. */
     default List<ServiceInfo> services(String stack) {
         return services().stream()
                 .filter(service -> service.definition().stack().equals(Optional.of(stack)))
                 .toList();
     }
+
+    /**
+     * Finds services by key. The keys cannot depend on {@link ServiceInfo#phase}, {@link ServiceInfo#reason} or {@link
+     * ServiceInfo#revisions}, which change without the service.
+     */
+    Indexed<ServiceInfo> servicesBy(Index<ServiceInfo> index);
 
     /** Finds a service by its full ID or its name. */
     Optional<ServiceInfo> service(String idOrName);
@@ -73,6 +79,9 @@ public interface SwarmView {
     /** Returns the status of each volume that has a backup policy or a recorded backup run. */
     List<BackupInfo> backups();
 
+    /** Like {@link #backups}, for the volume with this name. */
+    Optional<BackupInfo> backup(String volume);
+
     /**
      * Returns the newest version of a user's secret as UTF-8 text, without expanding templates. In a transaction, a
      * later change of the secret causes no conflict.
@@ -81,6 +90,9 @@ public interface SwarmView {
 
     /** Returns the plug-in's resources of one type, sorted by name. */
     <T extends Record> List<Resource<T>> resources(ResourceType<T> type);
+
+    /** Finds the values of resources by key. In a transaction, returns the state before the transaction. */
+    <T extends Record> Indexed<T> resourcesBy(ResourceType<T> type, Index<T> index);
 
     <T extends Record> Optional<Resource<T>> resource(ResourceType<T> type, String name);
 
@@ -91,4 +103,7 @@ public interface SwarmView {
 
     /** Returns the value that {@code plugin set} stored, or the setting's default. */
     String setting(Setting setting);
+
+    /** Compares this view with an earlier view, at a cost that depends on the number of changes. */
+    SwarmChanges changesSince(Optional<SwarmChanges.Position> earlier);
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import org.skep.api.util.Threads;
 import org.skep.http.Connection;
 
 /**
@@ -13,9 +14,7 @@ record ReadAhead(FutureTask<Integer> pendingRead, byte[] buffer) {
 
     static ReadAhead start(Connection connection, byte[] buffer) {
         FutureTask<Integer> reading = new FutureTask<>(() -> connection.read(buffer, 0, buffer.length));
-        Thread thread = new Thread(reading, "http read-ahead");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("http read-ahead", reading);
         return new ReadAhead(reading, buffer);
     }
 

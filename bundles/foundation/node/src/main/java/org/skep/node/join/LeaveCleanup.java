@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.skep.api.SkepException;
 import org.skep.api.node.Departure;
 import org.skep.api.runtime.NodeRuntime;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,9 +51,7 @@ record LeaveCleanup(Duration hooksTimeout) {
 
     /** @return false on timeout */
     private static boolean runWithTimeout(Duration limit, Runnable work) throws InterruptedException {
-        Thread thread = new Thread(work, "skep-leave-cleanup");
-        thread.setDaemon(true);
-        thread.start();
+        Thread thread = Threads.start("skep-leave-cleanup", work);
         try {
             thread.join(limit.toMillis());
             return !thread.isAlive();

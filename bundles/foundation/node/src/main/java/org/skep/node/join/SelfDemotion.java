@@ -5,6 +5,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.skep.api.SkepException;
+import org.skep.api.util.Threads;
 import org.skep.control.Nodes;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
@@ -23,9 +24,7 @@ record SelfDemotion(Nodes nodes, String nodeId) {
      */
     boolean request(long deadline) throws InterruptedException {
         FutureTask<Void> demotion = new FutureTask<>(this::demote, null);
-        Thread thread = new Thread(demotion, "skep-step-down");
-        thread.setDaemon(true);
-        thread.start();
+        Thread thread = Threads.start("skep-step-down", demotion);
         try {
             demotion.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
             return true;

@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.skep.api.node.StateCipher;
+import org.skep.api.util.Threads;
 import org.skep.store.Change;
 import org.skep.store.internal.MapDbFile.Key;
 import org.slf4j.Logger;
@@ -35,8 +35,7 @@ public final class DelayedPersistence implements Persistence {
     private final MapDbFile file;
     private final Duration delay;
     private final Duration writeTimeout;
-    private final ScheduledExecutorService writer =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "skep-store"));
+    private final ScheduledExecutorService writer = Threads.scheduler("skep-store");
 
     /** Guards the following fields, which describe the next write. */
     private final Object lock = new Object();

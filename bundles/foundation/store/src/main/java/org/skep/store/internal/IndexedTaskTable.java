@@ -38,9 +38,10 @@ final class IndexedTaskTable extends ObjectTable<Task> implements TaskTable {
             KindDescriptor<Task> descriptor,
             TreePMap<String, Task> byId,
             TreePMap<String, String> byName,
+            TableHistory history,
             TreePMap<String, TreePMap<SlotIndexKey, Task>> byService,
             TreePMap<String, TreePMap<String, Task>> byNode) {
-        super(descriptor, byId, byName);
+        super(descriptor, byId, byName, history);
         this.byService = byService;
         this.byNode = byNode;
     }
@@ -60,6 +61,7 @@ final class IndexedTaskTable extends ObjectTable<Task> implements TaskTable {
                 descriptor(),
                 idIndexWith(task),
                 updatedNameIndex(before, task),
+                historyWith(task),
                 put(services, serviceKey(task), SlotIndexKey.of(task), task),
                 put(nodes, task.getNodeId(), task.getId(), task));
     }
@@ -87,6 +89,7 @@ final class IndexedTaskTable extends ObjectTable<Task> implements TaskTable {
                 descriptor(),
                 idIndexWithout(id),
                 updatedNameIndex(before, null),
+                historyWith(before),
                 remove(byService, serviceKey(before), SlotIndexKey.of(before)),
                 remove(byNode, before.getNodeId(), id));
     }
@@ -139,8 +142,8 @@ final class IndexedTaskTable extends ObjectTable<Task> implements TaskTable {
         TreePMap<SlotIndexKey, Task> group = byService.get(serviceId);
         return group == null
                 ? List.of()
-                : group.subMap(new SlotIndexKey(slot, ""), new SlotIndexKey(slot + 1, ""))
-                        .values();
+                : read(group.subMap(new SlotIndexKey(slot, ""), new SlotIndexKey(slot + 1, ""))
+                        .values());
     }
 
     @Override
@@ -148,8 +151,8 @@ final class IndexedTaskTable extends ObjectTable<Task> implements TaskTable {
         return group(byNode, nodeId);
     }
 
-    private static <K> Collection<Task> group(TreePMap<String, TreePMap<K, Task>> index, String key) {
+    private <K> Collection<Task> group(TreePMap<String, TreePMap<K, Task>> index, String key) {
         TreePMap<K, Task> group = index.get(key);
-        return group == null ? List.of() : group.values();
+        return group == null ? List.of() : read(group.values());
     }
 }

@@ -9,7 +9,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+import org.skep.api.swarm.Indexed;
+import org.skep.protocol.Task;
+import org.skep.store.Position;
 import org.skep.store.Table;
+import org.skep.store.TableIndex;
 
 /**
  * The objects of one kind, indexed by ID and by name. The indexes are persistent trees, so a change copies only one
@@ -28,11 +33,18 @@ class ObjectTable<T extends Message> implements Table<T> {
      */
     private final TreePMap<String, String> byName;
 
+    private final TableHistory history;
+
     ObjectTable(KindDescriptor<T> descriptor) {
-        this(descriptor, TreePMap.empty(), TreePMap.empty());
+        this(descriptor, TreePMap.empty(), TreePMap.empty(), TableHistory.NONE);
     }
 
-    ObjectTable(KindDescriptor<T> descriptor, TreePMap<String, T> byId, TreePMap<String, String> byName) {
+    ObjectTable(
+            KindDescriptor<T> descriptor,
+            TreePMap<String, T> byId,
+            TreePMap<String, String> byName,
+            TableHistory history) {
+        this.history = history;
         this.descriptor = descriptor;
         this.byId = byId;
         this.byName = byName;
@@ -45,13 +57,50 @@ class ObjectTable<T extends Message> implements Table<T> {
     /** The table with the object added, or replaced. */
     ObjectTable<T> with(T object) {
         T before = byId.get(descriptor.id().apply(object));
-        return new ObjectTable<>(descriptor, idIndexWith(object), updatedNameIndex(before, object));
+        return new ObjectTable<>(
+                descriptor, idIndexWith(object), updatedNameIndex(before, object), historyWith(object));
     }
 
     /** The table without the object. */
     ObjectTable<T> without(String id) {
         T before = byId.get(id);
-        return before == null ? this : new ObjectTable<>(descriptor, byId.minus(id), updatedNameIndex(before, null));
+        return before == null
+                ? this
+                : new ObjectTable<>(descriptor, byId.minus(id), updatedNameIndex(before, null), historyWith(before));
+    }
+
+    /** Returns the history after the object was created, changed or deleted. */
+    final TableHistory historyWith(T object) {
+        String name = object instanceof Task task
+                ? task.getServiceId()
+                : descriptor.name().apply(object);
+        return history.after(new Position.Changed(descriptor.id().apply(object), name), size());
+    }
+
+    final Edit lastEdit() {
+        return history.last();
+    }
+
+    final long readCount() {
+        return history.readCount();
+    }
+
+    /** Counts the objects as read. */
+    final <C extends Collection<T>> C read(C objects) {
+        history.countReads(objects.size());
+        return objects;
+    }
+
+    @Override
+    public Indexed<T> by(TableIndex<T> index) {
+        TreePMap<String, TreePSet<String>> idsByKey = history.index(this, index).idsByKey();
+        return new Indexed<>(idsByKey.keySet(), key -> idsByKey.getOrDefault(key, TreePSet.empty()).stream()
+                .map(id -> get(id).orElseThrow()));
+    }
+
+    @Override
+    public long weight(TableIndex<T> index) {
+        return history.index(this, index).weight();
     }
 
     final TreePMap<String, T> idIndexWith(T object) {
@@ -94,6 +143,7 @@ class ObjectTable<T extends Message> implements Table<T> {
 
     @Override
     public Optional<T> get(String id) {
+        history.countReads(1);
         return Optional.ofNullable(byId.get(id));
     }
 
@@ -113,12 +163,12 @@ class ObjectTable<T extends Message> implements Table<T> {
             }
             found.add(entry.getValue());
         }
-        return Collections.unmodifiableList(found);
+        return read(Collections.unmodifiableList(found));
     }
 
     @Override
     public Collection<T> all() {
-        return byId.values();
+        return read(byId.values());
     }
 
     @Override

@@ -1,8 +1,11 @@
 package org.skep.store.internal;
 
 import com.google.protobuf.Message;
+import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Config;
 import org.skep.protocol.Network;
@@ -16,6 +19,7 @@ import org.skep.protocol.revision.Revision;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.store.Capacity;
 import org.skep.store.Kind;
+import org.skep.store.Position;
 import org.skep.store.Table;
 import org.skep.store.TaskTable;
 
@@ -72,6 +76,18 @@ final class Tables {
         ObjectTable<?>[] copy = byKind.clone();
         copy[table.descriptor().kind().ordinal()] = table;
         return new Tables(copy, newSize);
+    }
+
+    Position position() {
+        return new LastEdits(Arrays.stream(byKind).map(ObjectTable::lastEdit).toList());
+    }
+
+    private record LastEdits(List<Edit> byKind) implements Position {
+
+        @Override
+        public Optional<Set<Changed>> changesSince(Position earlier, Kind kind) {
+            return byKind.get(kind.ordinal()).differences(((LastEdits) earlier).byKind.get(kind.ordinal()));
+        }
     }
 
     Capacity capacity() {

@@ -7,10 +7,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An event loop with a dedicated thread. */
+/** An event loop with a dedicated thread, which ends while the loop has no work and no timer. */
 final class ThreadLoop implements Loop {
 
     private static final Logger LOG = LoggerFactory.getLogger(ThreadLoop.class);
@@ -29,13 +30,11 @@ final class ThreadLoop implements Loop {
 
     ThreadLoop(String name) {
         this.name = name;
-        executor = new ScheduledThreadPoolExecutor(1, work -> {
-            Thread worker = new Thread(work, name);
-            worker.setDaemon(true);
+        executor = Threads.scheduler(work -> {
+            Thread worker = Threads.create(name, work);
             thread.set(worker);
             return worker;
         });
-        executor.setRemoveOnCancelPolicy(true);
     }
 
     @Override

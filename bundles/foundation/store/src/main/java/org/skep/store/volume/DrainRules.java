@@ -115,7 +115,7 @@ public record DrainRules(View view) {
 
     /** Returns the volumes that the drain of the node has failed to move. */
     public List<Volume> failedVolumes(String nodeId) {
-        return view.volumes().all().stream()
+        return view.volumes().by(VolumeIndexes.MOVES).stream()
                 .filter(volume -> hasFailed(volume) && isLeaving(volume, nodeId))
                 .toList();
     }

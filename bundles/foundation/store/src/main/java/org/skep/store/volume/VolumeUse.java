@@ -22,6 +22,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
+import org.skep.store.Dependents;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.template.task.TaskTemplates;
@@ -101,18 +102,24 @@ public record VolumeUse(View view) {
 
     /** Returns the tasks that mount the volume, including ended tasks. */
     public List<Task> tasks(Volume volume) {
+        // The second part adds the tasks of removed services and of earlier specifications.
+        Stream<Task> candidates = Stream.concat(
+                candidates(volume).stream()
+                        .filter(service ->
+                                mounts(service.getSpec().getTask()).stream().anyMatch(mount -> mayName(mount, volume)))
+                        .flatMap(service -> view.tasks().allOfService(service.getId()).stream()),
+                new Dependents(view)
+                        .tasks(Dependents.Target.of(volume)).stream()
+                                .filter(task -> VolumeLocations.find(volume, task.getNodeId())
+                                        .isPresent()));
         Map<String, Task> found = new LinkedHashMap<>();
-        // The nodes add the tasks of removed services and of earlier specifications.
-        Stream.concat(
-                        view.services().all().stream()
-                                .filter(service -> mounts(service.getSpec().getTask()).stream()
-                                        .anyMatch(mount -> mayName(mount, volume)))
-                                .flatMap(service -> view.tasks().allOfService(service.getId()).stream()),
-                        volume.getLocationsList().stream()
-                                .flatMap(location -> view.tasks().onNode(location.getNodeId()).stream()))
-                .filter(task -> uses(task, volume))
-                .forEach(task -> found.put(task.getId(), task));
+        candidates.filter(task -> uses(task, volume)).forEach(task -> found.put(task.getId(), task));
         return List.copyOf(found.values());
+    }
+
+    /** Returns the services that may mount the volume, now or after a rollback. */
+    public List<Service> candidates(Volume volume) {
+        return new Dependents(view).services(Dependents.Target.of(volume));
     }
 
     private static boolean mayName(Mount mount, Volume volume) {
@@ -191,7 +198,7 @@ public record VolumeUse(View view) {
 
     /** Returns whether a service other than the task's service mounts the volume. */
     public boolean isUsedByOtherService(Volume volume, Task task) {
-        return view.services().all().stream()
+        return candidates(volume).stream()
                 .filter(service -> !service.getId().equals(task.getServiceId()))
                 .flatMap(service -> mounts(service.getSpec().getTask()).stream())
                 .anyMatch(mount -> mount.getSource().equals(Names.of(volume)));

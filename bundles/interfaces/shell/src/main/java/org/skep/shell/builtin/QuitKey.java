@@ -9,6 +9,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.skep.api.command.Session;
+import org.skep.api.util.Threads;
 
 /** Pauses a live view, and lets the user end the view with {@code q}. */
 final class QuitKey {
@@ -27,9 +28,8 @@ final class QuitKey {
         Integer key;
         try (Session.Keys keys = screen.get().raw(() -> {})) {
             // The stream has no read with a timeout.
-            Thread reader = new Thread(() -> read(keys.in()).ifPresent(pressed::add), "skep-watch-keys");
-            reader.setDaemon(true);
-            reader.start();
+            Thread reader =
+                    Threads.start("skep-watch-keys", () -> read(keys.in()).ifPresent(pressed::add));
             try {
                 key = pressed.poll(pause.toMillis(), TimeUnit.MILLISECONDS);
             } finally {

@@ -6,6 +6,7 @@ import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.skep.api.util.Threads;
 import org.skep.shell.run.Shell;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -131,8 +132,7 @@ final class LocalConnection implements Runnable {
     }
 
     static Thread newDaemonThread(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
+        Thread thread = Threads.create(name, task);
         // Class and service lookups in libraries must not depend on the thread that accepted the connection.
         thread.setContextClassLoader(LocalConnection.class.getClassLoader());
         return thread;

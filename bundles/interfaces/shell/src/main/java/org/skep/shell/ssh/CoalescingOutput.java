@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.skep.api.util.Threads;
 
 /**
  * Combines a channel's output into few SSH packets, however often it is flushed. A packet has a fixed cost. Output
@@ -95,8 +96,7 @@ final class CoalescingOutput implements AutoCloseable {
                 changed.signalAll();
             } else {
                 started = true;
-                Thread sender = new Thread(this::sendDelayedOutput, name);
-                sender.setDaemon(true);
+                Thread sender = Threads.create(name, this::sendDelayedOutput);
                 sender.setContextClassLoader(CoalescingOutput.class.getClassLoader());
                 sender.start();
             }

@@ -19,6 +19,7 @@ import org.apache.sshd.server.command.Command;
 import org.apache.sshd.server.session.ServerSession;
 import org.jline.terminal.Terminal;
 import org.skep.api.command.StillRunning;
+import org.skep.api.util.Threads;
 import org.skep.http.Caller;
 import org.skep.http.HttpServer;
 import org.skep.shell.audit.Audit;
@@ -111,8 +112,7 @@ final class SshChannelCommand implements Command {
         Runnable task = line.filter(DialStdio::matches).isPresent()
                 ? () -> serveDockerApi(channel, connection)
                 : () -> run(connection, environment);
-        Thread worker = new Thread(task, "skep-ssh-" + connection.getUsername());
-        worker.setDaemon(true);
+        Thread worker = Threads.create("skep-ssh-" + connection.getUsername(), task);
         // Class and service lookups in libraries must not depend on the thread that accepted the connection.
         worker.setContextClassLoader(SshChannelCommand.class.getClassLoader());
         thread = worker;

@@ -1,9 +1,11 @@
 package org.skep.control.server;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -64,11 +66,13 @@ public final class InUseCheck {
     /**
      * Rejects the removal of an object that old tasks, or the rollback of an unfinished or failed change, may need.
      *
+     * @param candidates the services that may use the object
      * @param uses tests whether a specification uses the object
      * @throws SkepException {@code IN_USE}
      */
-    public static void checkRollbackTargets(String noun, String name, View view, Predicate<ServiceSpec> uses) {
-        List<String> services = SpecsInUse.required(view)
+    public static void checkRollbackTargets(
+            String noun, String name, View view, Collection<Service> candidates, Predicate<ServiceSpec> uses) {
+        List<String> services = SpecsInUse.required(view, candidates)
                 .filter(uses)
                 .map(spec -> spec.getAnnotations().getName())
                 .distinct()
@@ -80,12 +84,6 @@ public final class InUseCheck {
                     noun + " " + name + " may be needed again if the update of " + formatNames(services) + " fails",
                     "remove it after the update, and the release of its stack, have succeeded");
         }
-    }
-
-    /** Whether a task may still have a process that uses its networks, volumes and files. */
-    public static boolean mayRun(Task task) {
-        return task.getStatus().getState().getNumber() <= TaskState.RUNNING_VALUE
-                || ConstraintRejection.mayStillRun(task);
     }
 
     /** Whether a task that may run is about to stop. */

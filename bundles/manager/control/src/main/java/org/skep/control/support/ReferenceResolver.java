@@ -6,7 +6,7 @@ import java.util.function.Function;
 import org.skep.api.SkepException;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
-import org.skep.store.Table;
+import org.skep.store.Lookup;
 import org.skep.store.View;
 
 /** Resolves a user's reference to an object. Tries a full ID, then an exact name, then a unique prefix of an ID. */
@@ -19,7 +19,7 @@ public final class ReferenceResolver {
      * @param name returns an object's name; the match is case-sensitive, although names are unique regardless of case
      * @throws SkepException {@code NOT_FOUND} or {@code AMBIGUOUS}
      */
-    public static <T> T resolve(String noun, String reference, Table<T> table, Function<T, String> name) {
+    public static <T> T resolve(String noun, String reference, Lookup<T> table, Function<T, String> name) {
         if (reference.isBlank()) {
             throw SkepException.user("INVALID_ARGUMENT", noun + " name or ID must not be empty", "");
         }

@@ -12,10 +12,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.skep.api.node.Endpoint;
+import org.skep.api.util.Threads;
 
 /**
  * Probes a host by connecting to a TCP port. A refused connection counts as a response, because only a host that is off
@@ -33,11 +33,7 @@ public final class TcpProbe implements HostProbe, AutoCloseable {
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     private final Set<Socket> openSockets = ConcurrentHashMap.newKeySet();
-    private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
-        Thread thread = new Thread(work, "skep-host-probe");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService threads = Threads.unboundedPool("skep-host-probe");
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private enum Result {

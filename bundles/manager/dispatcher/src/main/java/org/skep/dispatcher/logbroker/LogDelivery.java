@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.util.Threads;
 import org.skep.protocol.LogMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,19 +43,18 @@ final class LogDelivery {
         this.end = end;
         executor =
                 new ThreadPoolExecutor(
-                        1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), LogDelivery::thread) {
+                        1,
+                        1,
+                        IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        Threads.factory("skep-log-delivery")) {
                     @Override
                     protected void terminated() {
                         onTerminated.accept(LogDelivery.this);
                     }
                 };
         executor.allowCoreThreadTimeOut(true);
-    }
-
-    private static Thread thread(Runnable work) {
-        Thread thread = new Thread(work, "skep-log-delivery");
-        thread.setDaemon(true);
-        return thread;
     }
 
     CompletionStage<Void> deliver(List<LogMessage> messages) {

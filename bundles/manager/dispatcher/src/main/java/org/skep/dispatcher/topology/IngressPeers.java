@@ -10,6 +10,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.store.Change;
+import org.skep.store.IngressNetworks;
 import org.skep.store.Kind;
 import org.skep.store.View;
 
@@ -91,10 +92,7 @@ final class IngressPeers {
     }
 
     private static Set<String> findIngress(View view) {
-        return view.networks().all().stream()
-                .filter(network -> network.getSpec().getIngress())
-                .map(Network::getId)
-                .collect(Collectors.toSet());
+        return IngressNetworks.find(view).stream().map(Network::getId).collect(Collectors.toSet());
     }
 
     private static boolean isSmall(View view) {

@@ -16,9 +16,11 @@ import org.skep.protocol.Cluster;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.Node;
+import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.network.HostNetwork;
 import org.skep.store.Change;
+import org.skep.store.Dependents;
 import org.skep.store.Kind;
 import org.skep.store.View;
 
@@ -82,7 +84,7 @@ public final class NetworkTopology {
                 case NETWORK, CLUSTER -> {
                     if (change.kind() == Kind.NETWORK || dataPortChanged(change)) {
                         view.nodes().all().forEach(node -> nodes.add(node.getId()));
-                        view.services().all().forEach(service -> services.add(service.getId()));
+                        affectedServices(view, change).forEach(service -> services.add(service.getId()));
                     }
                 }
                 default -> {}
@@ -93,6 +95,13 @@ public final class NetworkTopology {
         services.forEach(id -> put(id, view.services().get(id).flatMap(service -> TopologyUpdates.of(service, view))));
         tasks.forEach(id -> put(id, view.tasks().get(id).flatMap(task -> TopologyUpdates.of(task, view))));
         return networksChanged || !latestChanges.isEmpty();
+    }
+
+    private static Collection<Service> affectedServices(View view, Change change) {
+        return (change.deleted() ? change.before() : change.after()) instanceof Network network
+                        && !network.getSpec().getIngress()
+                ? new Dependents(view).services(Dependents.Target.of(network))
+                : view.services().all();
     }
 
     private static boolean hasNetworks(Message object) {

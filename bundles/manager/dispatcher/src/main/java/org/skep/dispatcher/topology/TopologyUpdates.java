@@ -34,6 +34,7 @@ import org.skep.protocol.network.NamedService;
 import org.skep.protocol.network.NamedTask;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.placement.StaleStatus;
+import org.skep.store.IngressNetworks;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.template.task.TaskTemplates;
@@ -166,9 +167,8 @@ final class TopologyUpdates {
             }
         }
         if (entry.getPortsCount() > 0 || TaskPorts.any(effective.getAnnotations())) {
-            view.networks().all().stream()
-                    .filter(network -> network.getSpec().getIngress())
-                    .forEach(network -> networks.putIfAbsent(network.getId(), Attached.newBuilder()));
+            IngressNetworks.find(view)
+                    .ifPresent(network -> networks.putIfAbsent(network.getId(), Attached.newBuilder()));
         }
         for (Endpoint.VirtualIP vip : service.getEndpoint().getVirtualIpsList()) {
             networks.computeIfAbsent(vip.getNetworkId(), id -> Attached.newBuilder())

@@ -19,6 +19,7 @@ import org.skep.protocol.UpdateConfig.FailureAction;
 import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.store.Change;
+import org.skep.store.Dependents;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -204,7 +205,7 @@ public final class PreStartReconciler implements Reconciler {
             return;
         }
         AwaitedSteps completed = UpdateHolds.stepsOf(service);
-        for (Service dependent : List.copyOf(tx.services().all())) {
+        for (Service dependent : new Dependents(tx).waitingFor(completed.getService())) {
             if (dependent.getHeldByList().contains(completed)) {
                 tx.update(UpdateHolds.release(dependent, completed));
             }

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.jgroups.util.DefaultSocketFactory;
+import org.skep.api.util.Threads;
 
 /**
  * Creates the mutual TLS sockets for Raft.
@@ -129,18 +130,12 @@ final class RaftTlsSocketFactory extends DefaultSocketFactory {
                 1,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                task -> daemon(task, "skep-raft-handshake"));
+                Threads.factory("skep-raft-handshake"));
         private final ExecutorService acceptThread =
-                Executors.newSingleThreadExecutor(task -> daemon(task, "skep-raft-listener"));
+                Executors.newSingleThreadExecutor(Threads.factory("skep-raft-listener"));
 
         HandshakingServerSocket() throws IOException {
             super();
-        }
-
-        private static Thread daemon(Runnable task, String name) {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
         }
 
         void open() throws IOException {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
 import org.skep.protocol.Names;
@@ -28,6 +29,7 @@ import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.volume.DrainRules;
+import org.skep.store.volume.VolumeIndexes;
 import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
 
@@ -55,12 +57,12 @@ public final class DrainMoves {
     public boolean plan() throws InterruptedException {
         View view = store.view();
         try {
-            List<Volume> moving = view.volumes().all().stream()
+            List<Volume> moving = view.volumes().by(VolumeIndexes.MOVES).stream()
                     .filter(VolumeLocations::isMoving)
                     .toList();
             moving.forEach(volume ->
                     reserve(activeTasks(List.of(volume), view), volume.getMove().getToNodeId()));
-            for (Volume volume : view.volumes().all()) {
+            for (Volume volume : candidates(view)) {
 
                 if (volume.getMove().getDrain()
                         && volume.getMove().getPhase() == VolumeMove.Phase.FAILED
@@ -81,6 +83,17 @@ public final class DrainMoves {
             reservations.forEach(index::removeTask);
         }
         return needsRetry;
+    }
+
+    /** Returns the volumes of drains and of drained nodes, in order of ID. */
+    private static List<Volume> candidates(View view) {
+        Stream<Volume> onDrainedNodes = view.nodes().all().stream()
+                .filter(node -> isDrained(view, node.getId()))
+                .flatMap(node -> view.volumes().by(VolumeIndexes.BY_NODE).get(node.getId()));
+        return Stream.concat(view.volumes().by(VolumeIndexes.MOVES).stream(), onDrainedNodes)
+                .distinct()
+                .sorted(Comparator.comparing(Volume::getId))
+                .toList();
     }
 
     private static boolean isStillNeeded(Volume volume, View view) {

@@ -11,6 +11,7 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.View;
+import org.skep.store.volume.VolumeIndexes;
 import org.skep.store.volume.VolumeUse;
 
 /** The volumes that a restore brings back for a task's service. */
@@ -20,11 +21,10 @@ record RestoredVolumes(Task task, List<Volume> volumes, VolumeUse use) {
 
     /** Returns the volumes that were restored for the task's service, unless they may start empty. */
     static List<Volume> find(Task task, View view) {
-        return view.volumes().all().stream()
-                .filter(volume -> volume.getRestoredForList()
-                                .contains(task.getServiceAnnotations().getName())
-                        && !volume.getPendingDelete()
-                        && volume.getSpec().getRelocate() != RelocatePolicy.EMPTY)
+        return view.volumes()
+                .by(VolumeIndexes.RESTORED_FOR)
+                .get(task.getServiceAnnotations().getName())
+                .filter(volume -> !volume.getPendingDelete() && volume.getSpec().getRelocate() != RelocatePolicy.EMPTY)
                 .toList();
     }
 

@@ -26,6 +26,7 @@ import org.skep.api.node.KnownManagers.Manager;
 import org.skep.api.node.NodeAddresses;
 import org.skep.api.node.NodeCredentials;
 import org.skep.api.node.NodeFacts;
+import org.skep.api.util.Threads;
 import org.skep.protocol.NodeDescription;
 import org.skep.protocol.session.Dispatcher;
 import org.skep.protocol.session.SessionListener;
@@ -66,12 +67,7 @@ public final class RemoteDispatcher implements Dispatcher {
     }
 
     private static ScheduledThreadPoolExecutor scheduler() {
-        ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "agent-heartbeat");
-            thread.setDaemon(true);
-            return thread;
-        });
-        scheduler.setRemoveOnCancelPolicy(true);
+        ScheduledThreadPoolExecutor scheduler = Threads.scheduler("agent-heartbeat");
         return scheduler;
     }
 

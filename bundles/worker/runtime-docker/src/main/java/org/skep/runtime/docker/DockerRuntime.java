@@ -13,11 +13,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
@@ -42,6 +39,7 @@ import org.skep.api.runtime.SwarmImageName;
 import org.skep.api.runtime.SwarmRegistry;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
+import org.skep.api.util.Threads;
 import org.skep.runtime.docker.client.EngineClient;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
@@ -75,7 +73,6 @@ public final class DockerRuntime implements RuntimeDriver {
     /** A pull fails after this long without progress, such as when packets to the registry are dropped. */
     private static final Duration PULL_IDLE_TIMEOUT = Duration.ofSeconds(90);
 
-    private static final long THREAD_IDLE_SECONDS = 5;
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
     /** Registry queries have a shorter timeout than pulls. */
     private static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(10);
@@ -97,18 +94,14 @@ public final class DockerRuntime implements RuntimeDriver {
     private final ImagePuller images;
     private final ContainerEventMonitor events;
     private final EngineLogDefaults logDefaults;
-    private final ExecutorService inspectExecutor = pool(INSPECT_THREADS);
+    private final ExecutorService inspectExecutor = Threads.pool("docker-tasks", INSPECT_THREADS);
 
     /** A separate pool, so that slow registries do not delay tasks. */
-    private final ExecutorService registryExecutor = pool(REGISTRY_THREADS);
+    private final ExecutorService registryExecutor = Threads.pool("docker-tasks", REGISTRY_THREADS);
 
-    private final ExecutorService stopExecutor = pool(STOP_THREADS);
-    private final ExecutorService probeExecutor = pool(1);
-    private final ScheduledExecutorService cleanupExecutor = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread thread = new Thread(work, "docker-image-cleanup");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService stopExecutor = Threads.pool("docker-tasks", STOP_THREADS);
+    private final ExecutorService probeExecutor = Threads.pool("docker-tasks", 1);
+    private final ScheduledExecutorService cleanupExecutor = Threads.scheduler("docker-image-cleanup");
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile SwarmMembership membership;
@@ -177,17 +170,6 @@ public final class DockerRuntime implements RuntimeDriver {
         images = new ImagePuller(engine, PULL_IDLE_TIMEOUT, swarmImages, pulledImages);
         events = new ContainerEventMonitor(engine);
         logDefaults = new EngineLogDefaults(engine, events, probeExecutor);
-    }
-
-    private static ExecutorService pool(int threads) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads, threads, THREAD_IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
-                    Thread thread = new Thread(work, "docker-tasks");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
     }
 
     /** Starts the removal of unused images. The disk of an engine at a TCP address cannot be measured. */

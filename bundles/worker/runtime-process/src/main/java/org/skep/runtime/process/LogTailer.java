@@ -7,6 +7,7 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.runtime.LogFollower;
 import org.skep.api.runtime.LogOptions;
 import org.skep.api.runtime.LogSink;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,8 +39,7 @@ final class LogTailer implements LogFollower, Runnable {
         this.sink = sink;
         this.taskEnded = taskEnded;
         this.onDone = onDone;
-        this.thread = new Thread(this, "process-log");
-        thread.setDaemon(true);
+        this.thread = Threads.create("process-log", this);
     }
 
     void start() {

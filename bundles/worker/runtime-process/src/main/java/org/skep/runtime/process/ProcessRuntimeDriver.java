@@ -21,6 +21,7 @@ import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.RuntimeInfo;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,12 +61,7 @@ public final class ProcessRuntimeDriver implements RuntimeDriver {
         this.version = version;
         this.tasksDirectory = tasksDirectory;
         this.supervisor = new SupervisorScripts(tasksDirectory);
-        this.timer = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "process-timer");
-            thread.setDaemon(true);
-            return thread;
-        });
-        timer.setRemoveOnCancelPolicy(true);
+        this.timer = Threads.scheduler("process-timer");
         timer.scheduleWithFixedDelay(this::pollTasks, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
         this.context = new DriverContext(
                 supervisor, watcher, timer, new HostPortAllocator(), new Cgroups(cgroupRoot), logSize, tasks::remove);

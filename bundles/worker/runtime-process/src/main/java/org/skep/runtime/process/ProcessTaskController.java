@@ -25,6 +25,7 @@ import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
 import org.skep.api.runtime.TaskRuntimeStatus;
 import org.skep.api.runtime.TaskUsage;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -336,8 +337,7 @@ final class ProcessTaskController implements TaskController {
         }
         // Use a new thread, because the grace period may be long, and the current thread is needed for other health
         // checks.
-        Thread thread = new Thread(this::stopUnhealthy, "process-end-" + task.id());
-        thread.setDaemon(true);
+        Thread thread = Threads.create("process-end-" + task.id(), this::stopUnhealthy);
         stopThread = Optional.of(thread);
         thread.start();
     }

@@ -5,10 +5,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import org.skep.api.util.Threads;
 import org.skep.http.Exchange;
 
 /** Ends streaming responses when the client disconnects, even if the stream is idle. */
@@ -16,9 +16,8 @@ public final class DisconnectWatcher implements AutoCloseable {
 
     private static final long POLL_INTERVAL_MILLIS = 500;
 
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(DisconnectWatcher::thread);
-    private final ExecutorService workers = Executors.newCachedThreadPool(DisconnectWatcher::thread);
+    private final ScheduledExecutorService timer = Threads.scheduler("skep-docker-api");
+    private final ExecutorService workers = Threads.unboundedPool("skep-docker-api");
     private final Set<WatchedStream> activeStreams = ConcurrentHashMap.newKeySet();
 
     /** Blocking code that writes a streaming response. */
@@ -56,12 +55,6 @@ public final class DisconnectWatcher implements AutoCloseable {
         timer.shutdownNow();
         workers.shutdownNow();
         activeStreams.forEach(WatchedStream::stop);
-    }
-
-    private static Thread thread(Runnable task) {
-        Thread thread = new Thread(task, "skep-docker-api");
-        thread.setDaemon(true);
-        return thread;
     }
 
     private static final class WatchedStream {

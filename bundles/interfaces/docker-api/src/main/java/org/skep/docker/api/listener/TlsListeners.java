@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -15,6 +14,7 @@ import org.skep.api.file.IoReasons;
 import org.skep.api.node.ApiCertificates;
 import org.skep.api.node.Daemon;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.util.Threads;
 import org.skep.http.HttpServer;
 import org.skep.shell.users.NodeUsers;
 import org.slf4j.Logger;
@@ -29,11 +29,7 @@ public final class TlsListeners {
     private static final Logger LOG = LoggerFactory.getLogger(TlsListeners.class);
 
     private final List<TlsListener> listeners = new ArrayList<>();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread thread = new Thread(work, "api handshakes");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer = Threads.scheduler("api handshakes");
 
     @Activate
     public TlsListeners(

@@ -4,8 +4,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.skep.api.swarm.Indexed;
 import org.skep.protocol.Task;
 import org.skep.store.Table;
+import org.skep.store.TableIndex;
 import org.skep.store.TaskTable;
 
 /** The objects of a table that pass a filter. */
@@ -37,6 +39,16 @@ class FilteredTable<T> implements Table<T> {
     @Override
     public Collection<T> all() {
         return filter(table.all());
+    }
+
+    @Override
+    public Indexed<T> by(TableIndex<T> index) {
+        return table.by(index).transform(objects -> objects.filter(filter));
+    }
+
+    @Override
+    public long weight(TableIndex<T> index) {
+        return table.weight(index);
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.revision.Revision;
 import org.skep.store.Capacity;
+import org.skep.store.Position;
 import org.skep.store.Table;
 import org.skep.store.TaskTable;
 import org.skep.store.View;
@@ -19,6 +20,11 @@ import org.skep.store.View;
 interface ForwardingView extends View {
 
     View delegate();
+
+    @Override
+    default Position position() {
+        return delegate().position();
+    }
 
     @Override
     default long index() {

@@ -14,6 +14,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.control.Content;
+import org.skep.store.Dependents;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
@@ -69,26 +70,33 @@ public record ContentReader<T extends Message>(ContentKind<T> kind, View view) {
     }
 
     public List<Content> history(StoredContent first) {
-        return versions(first).stream().map(this::toHistoryEntry).toList();
+        return versions(first).stream()
+                .map(version -> toHistoryEntry(first.name(), version))
+                .toList();
     }
 
-    private Content toHistoryEntry(StoredContent version) {
+    private Content toHistoryEntry(String name, StoredContent version) {
         return Content.newBuilder()
                 .setNumber(version.number())
                 .setCreatedAt(version.meta().getCreatedAt())
                 .setSize(kind.readable() ? version.data().size() : 0)
                 .setRollbackTo(version.version().getRollbackTo())
-                .addAllServices(servicesUsing(version))
+                .addAllServices(servicesUsing(name, version))
                 .build();
     }
 
-    private List<String> servicesUsing(StoredContent version) {
-        return view.services().all().stream()
+    private List<String> servicesUsing(String name, StoredContent version) {
+        return candidates(name).stream()
                 .filter(service ->
                         referencesInUse(service).map(ContentReference::id).anyMatch(version.id()::equals))
                 .map(Names::of)
                 .sorted()
                 .toList();
+    }
+
+    /** Returns the services that may use the named secret or config, now or after a rollback. */
+    public List<Service> candidates(String name) {
+        return new Dependents(view).services(Dependents.Target.ofContent(name));
     }
 
     public Stream<String> referencedVersionIds(TaskSpec task) {

@@ -4,11 +4,12 @@ import com.google.protobuf.Message;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import org.skep.store.Lookup;
 import org.skep.store.Table;
 
 /** A table of the secrets or configs that users see. It has only the first version of each, and no internal secrets. */
 public record FirstVersionTable<T extends Message>(ContentKind<T> kind, Table<T> stored)
-        implements Table<StoredContent> {
+        implements Lookup<StoredContent> {
 
     /** @param id the ID of any version */
     @Override
@@ -48,7 +49,7 @@ public record FirstVersionTable<T extends Message>(ContentKind<T> kind, Table<T>
     }
 
     /** Only later versions set the {@code first} field, which holds the ID of the first version. */
-    private static boolean isVisible(StoredContent content) {
+    public static boolean isVisible(StoredContent content) {
         return !content.internal() && content.version().getFirst().isEmpty();
     }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.util.Threads;
 import org.skep.control.TaskAccess;
 import org.skep.control.server.GrpcResponses;
 import org.skep.protocol.control.ExecAnswer;
@@ -76,9 +77,9 @@ public final class ExecSessions {
         }
 
         private void start(ExecCall call) {
-            thread = new Thread(
-                    context.fork().wrap(() -> run(call)), "skep-control-exec-" + threadCounter.incrementAndGet());
-            thread.setDaemon(true);
+            thread = Threads.create(
+                    "skep-control-exec-" + threadCounter.incrementAndGet(),
+                    context.fork().wrap(() -> run(call)));
             running.add(thread);
             thread.start();
             if (closed) {

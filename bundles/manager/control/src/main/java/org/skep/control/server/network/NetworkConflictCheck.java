@@ -1,7 +1,6 @@
 package org.skep.control.server.network;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.network.Cidr;
@@ -11,6 +10,7 @@ import org.skep.protocol.IPAMConfig;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
+import org.skep.store.IngressNetworks;
 import org.skep.store.View;
 
 /** Validates a new network against the other networks and the nodes of the swarm. */
@@ -20,7 +20,7 @@ final class NetworkConflictCheck {
 
     static void check(Network requested, View view) {
         if (requested.getSpec().getIngress()) {
-            findIngress(view).ifPresent(present -> {
+            IngressNetworks.find(view).ifPresent(present -> {
                 throw SkepException.state(
                         "INGRESS_PRESENT",
                         "the swarm already has an ingress network: " + Names.of(present),
@@ -65,8 +65,10 @@ final class NetworkConflictCheck {
     /** Checks that an explicitly requested VXLAN ID is free. */
     private static void checkVxlanId(Network requested, View view) {
         String vxlanId = requested.getSpec().getDriverConfig().getOptionsOrDefault(NetworkOptions.VXLAN_ID, "");
+        if (!requested.getSpansSwarm() || vxlanId.isEmpty()) {
+            return;
+        }
         view.networks().all().stream()
-                .filter(other -> requested.getSpansSwarm() && !vxlanId.isEmpty())
                 .filter(other -> other.getDriverState()
                         .getOptionsOrDefault(NetworkOptions.VXLAN_ID, "")
                         .equals(vxlanId))
@@ -94,13 +96,6 @@ final class NetworkConflictCheck {
     }
 
     /** Returns the network that carries routing mesh traffic. */
-    static Optional<Network> findIngress(View view) {
-        return view.networks().all().stream()
-                .filter(network -> network.getSpec().getIngress())
-                .findFirst();
-    }
-
-    /** Returns the requested and the allocated subnets. */
     static List<String> subnets(Network network) {
         return Stream.of(network.getSpec().getIpam(), network.getIpam())
                 .flatMap(ipam -> ipam.getConfigsList().stream().map(IPAMConfig::getSubnet))

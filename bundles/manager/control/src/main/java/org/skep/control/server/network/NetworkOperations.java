@@ -137,7 +137,7 @@ public final class NetworkOperations implements ControlMethods {
         NetworkUsage usage = new NetworkUsage(network, tx);
         InUseCheck.check(
                 "network", Names.of(network), usage.services(), usage.tasks(task -> !InUseCheck.isStopping(task)));
-        InUseCheck.checkRollbackTargets("network", Names.of(network), tx, usage::isUsedBy);
+        InUseCheck.checkRollbackTargets("network", Names.of(network), tx, usage.candidates(), usage::isUsedBy);
         InUseCheck.check("network", Names.of(network), "container", usage.containers());
         InUseCheck.checkStoppingTasks("network", Names.of(network), usage.tasks(InUseCheck::isStopping));
     }

@@ -11,6 +11,7 @@ import org.skep.protocol.Network;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Store;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
 import org.skep.store.loop.Loop;
@@ -22,6 +23,8 @@ import org.skep.store.loop.StoreLoop;
 @Component(service = {})
 @SatisfyingConditionTarget("(osgi.condition.id=skep.leader)")
 public final class NetworkReaper implements Reconciler {
+
+    private static final TableIndex<Network> PENDING_DELETE = TableIndex.matching(Network::getPendingDelete);
 
     private final Store store;
     private final Loop loop;
@@ -46,7 +49,7 @@ public final class NetworkReaper implements Reconciler {
 
     @Override
     public void resync(View view) throws InterruptedException {
-        List<String> unused = view.networks().all().stream()
+        List<String> unused = view.networks().by(PENDING_DELETE).stream()
                 .filter(network -> isRemovable(network, view))
                 .map(Network::getId)
                 .toList();

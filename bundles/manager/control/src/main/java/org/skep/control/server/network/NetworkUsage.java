@@ -1,17 +1,19 @@
 package org.skep.control.server.network;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
-import org.skep.control.server.InUseCheck;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskPorts;
+import org.skep.store.Dependents;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
@@ -20,11 +22,18 @@ public record NetworkUsage(Network network, View view) {
 
     /** Returns the names of the attached services. */
     public List<String> services() {
-        return view.services().all().stream()
+        return candidates().stream()
                 .filter(service -> isUsedBy(service.getSpec()))
                 .map(service -> service.getSpec().getAnnotations().getName())
                 .sorted()
                 .toList();
+    }
+
+    /** Returns the services that may use the network, now or after a rollback. */
+    public Collection<Service> candidates() {
+        return network.getSpec().getIngress()
+                ? view.services().all()
+                : new Dependents(view).services(Dependents.Target.of(network));
     }
 
     public boolean isUsedBy(ServiceSpec service) {
@@ -39,16 +48,17 @@ public record NetworkUsage(Network network, View view) {
 
     /** Returns the names of the tasks that may still be attached. */
     public List<String> tasks(Predicate<Task> filter) {
-        return view.tasks().all().stream()
-                .filter(this::isAttached)
-                .filter(filter)
-                .map(TaskNames::full)
-                .sorted()
-                .toList();
+        return new Dependents(view)
+                .tasks(Dependents.Target.of(network)).stream()
+                        .filter(this::isAttached)
+                        .filter(filter)
+                        .map(TaskNames::full)
+                        .sorted()
+                        .toList();
     }
 
     private boolean isAttached(Task task) {
-        return InUseCheck.mayRun(task)
+        return Dependents.mayRun(task)
                 && task.getNetworksList().stream()
                         .map(NetworkAttachment::getNetwork)
                         .anyMatch(attached -> attached.getId().equals(network.getId()));
@@ -69,7 +79,7 @@ public record NetworkUsage(Network network, View view) {
     }
 
     boolean isUnused() {
-        return view.services().all().stream().flatMap(SpecsInUse::required).noneMatch(this::isUsedBy)
+        return candidates().stream().flatMap(SpecsInUse::required).noneMatch(this::isUsedBy)
                 && tasks(task -> true).isEmpty()
                 && containers().isEmpty();
     }

@@ -10,6 +10,7 @@ import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
+import org.skep.store.IngressNetworks;
 import org.skep.store.View;
 
 /** Checks that the swarm can publish a service's ports through the routing mesh, and serve its HTTP routes. */
@@ -44,7 +45,7 @@ public record RoutingMeshValidator(ManagerDriverRegistry drivers) {
     }
 
     private static void requireIngressNetwork(View view) {
-        if (NetworkConflictCheck.findIngress(view).isEmpty()) {
+        if (IngressNetworks.find(view).isEmpty()) {
             throw SkepException.state(
                     "NO_INGRESS_NETWORK",
                     "service needs ingress network, but no ingress network is present",

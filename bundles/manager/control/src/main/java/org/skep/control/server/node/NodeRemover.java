@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.Set;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.server.InUseCheck;
 import org.skep.pki.Blacklist;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -13,6 +12,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
+import org.skep.store.Dependents;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 
@@ -27,7 +27,7 @@ record NodeRemover(Set<String> members, Instant now) {
         check(node, force);
         tx.cluster().ifPresent(cluster -> tx.update(Blacklist.add(cluster, node, now)));
         tx.tasks().onNode(node.getId()).stream()
-                .filter(InUseCheck::mayRun)
+                .filter(Dependents::mayRun)
                 .map(this::orphaned)
                 .forEach(tx::update);
         tx.delete(Kind.NODE, node.getId());

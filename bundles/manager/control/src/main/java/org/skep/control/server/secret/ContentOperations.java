@@ -25,6 +25,7 @@ import org.skep.protocol.control.RelabelRequest;
 import org.skep.protocol.control.UpdateContentRequest;
 import org.skep.rpc.ProposedId;
 import org.skep.store.SpecsInUse;
+import org.skep.store.View;
 
 /** Implements the operations that secrets and configs share. */
 public record ContentOperations<T extends Message, S>(
@@ -165,7 +166,9 @@ public record ContentOperations<T extends Message, S>(
     public void remove(String reference) {
         plugins.ifPresent(secrets -> {
             store.requireLeader();
-            secrets.checkUnused(List.of(contents().find(reference).name()), SpecsInUse.required(store.localView()));
+            View view = store.localView();
+            secrets.checkUnused(
+                    view, List.of(contents().find(reference).name()), services -> SpecsInUse.required(view, services));
         });
         store.update(tx -> {
             ContentWriter<T> writer = new ContentWriter<>(kind, tx);

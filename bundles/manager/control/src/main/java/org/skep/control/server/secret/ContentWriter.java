@@ -31,6 +31,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.revision.Requester;
+import org.skep.store.Dependents;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 
@@ -103,7 +104,8 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
                         : use.id());
         List<String> rollingServiceIds = new ArrayList<>();
         List<Service> replaced = new ArrayList<>();
-        for (Service found : tx.services().all().stream().filter(selected).toList()) {
+        for (Service found :
+                contents().candidates(first.name()).stream().filter(selected).toList()) {
             Service service = independent.test(found) ? RollbackTarget.changeContent(tx, found, change) : found;
             ServiceSpec spec = change.apply(service.getSpec());
             if (!spec.equals(service.getSpec())) {
@@ -130,7 +132,7 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
         if (versions.size() <= RETAINED_VERSIONS) {
             return;
         }
-        Set<String> used = usedVersionIds();
+        Set<String> used = usedVersionIds(Dependents.Target.ofContent(first.name()));
         for (StoredContent version : versions.subList(RETAINED_VERSIONS, versions.size())) {
             if (used.contains(version.id())) {
                 continue;
@@ -144,12 +146,13 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
     }
 
     /** Returns the version IDs that are used by services, by their rollbacks, or by unfinished tasks. */
-    private Set<String> usedVersionIds() {
+    private Set<String> usedVersionIds(Dependents.Target content) {
+        Dependents dependents = new Dependents(tx);
         Set<String> used = new HashSet<>();
-        SpecsInUse.restorable(tx)
+        SpecsInUse.restorable(dependents.services(content), dependents.releases(content))
                 .flatMap(spec -> contents().referencedVersionIds(spec.getTask()))
                 .forEach(used::add);
-        for (Task task : tx.tasks().all()) {
+        for (Task task : dependents.tasks(content)) {
             if (task.getDesiredState().getNumber() <= TaskState.COMPLETE_VALUE
                     && task.getStatus().getState().getNumber() <= TaskState.RUNNING_VALUE) {
                 contents().referencedVersionIds(task.getSpec()).forEach(used::add);
@@ -160,16 +163,17 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
 
     public void remove(StoredContent first) {
         Predicate<ServiceSpec> uses = spec -> contents().isUsedBy(spec, first.name());
+        List<Service> candidates = contents().candidates(first.name());
         InUseCheck.check(
                 kind.noun(),
                 first.name(),
                 "service",
-                tx.services().all().stream()
+                candidates.stream()
                         .filter(service -> uses.test(service.getSpec()))
                         .map(Names::of)
                         .sorted()
                         .toList());
-        InUseCheck.checkRollbackTargets(kind.noun(), first.name(), tx, uses);
+        InUseCheck.checkRollbackTargets(kind.noun(), first.name(), tx, candidates, uses);
         contents().versions(first).forEach(version -> tx.delete(kind.kind(), version.id()));
         tx.delete(kind.kind(), first.id());
     }

@@ -2,6 +2,7 @@ package org.skep.control.server.service;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import org.skep.control.server.InUseCheck;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.protocol.SecretSpec;
+import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
@@ -33,18 +35,24 @@ import org.skep.store.View;
 public record PluginSecrets(PluginServices<SecretReferences> plugins) {
     private static final String UNUSABLE = "SECRET_UNUSABLE";
 
-    /** Returns the users of each secret, given the services that remain. */
-    public Map<String, List<String>> users(Stream<ServiceSpec> services) {
-        List<ServiceSpec> specs = services.toList();
+    /** Returns the specifications that remain of some services. */
+    public interface Specs extends Function<Collection<Service>, Stream<ServiceSpec>> {}
+
+    /** Returns the users of each of the secrets. */
+    public Map<String, List<String>> users(View view, Collection<String> secrets, Specs specs) {
         return plugins.all().stream()
                 .flatMap(plugin ->
-                        plugin.start(references -> allUses(references, specs).toList()).getOrCancel().stream())
+                        plugin
+                                .start(references ->
+                                        usesOf(references, view, secrets, specs).toList())
+                                .getOrCancel()
+                                .stream())
                 .collect(Collectors.groupingBy(Use::secret, Collectors.mapping(Use::user, Collectors.toList())));
     }
 
     /** @throws SkepException {@code IN_USE} */
-    public void checkUnused(List<String> secrets, Stream<ServiceSpec> services) {
-        Map<String, List<String>> users = secrets.isEmpty() ? Map.of() : users(services);
+    public void checkUnused(View view, List<String> secrets, Specs specs) {
+        Map<String, List<String>> users = secrets.isEmpty() ? Map.of() : users(view, secrets, specs);
         for (String secret : secrets) {
             InUseCheck.checkUsers(
                     "secret",
@@ -62,12 +70,13 @@ public record PluginSecrets(PluginServices<SecretReferences> plugins) {
                 call(references -> {
                     boolean stillUsed =
                             uses(references, specs).anyMatch(use -> use.secret().equals(secret));
-                    Stream<ServiceSpec> others = SpecsInUse.required(view)
-                            .filter(spec -> !stillUsed
-                                    || !names.contains(spec.getAnnotations().getName()));
-                    allUses(references, Stream.concat(specs.stream(), others).toList())
-                            .filter(use -> use.secret().equals(secret))
-                            .forEach(use -> check(use, content));
+                    Specs remaining = services -> Stream.concat(
+                            specs.stream(),
+                            SpecsInUse.required(view, services)
+                                    .filter(spec -> !stillUsed
+                                            || !names.contains(
+                                                    spec.getAnnotations().getName())));
+                    usesOf(references, view, List.of(secret), remaining).forEach(use -> check(use, content));
                 });
             }
         });
@@ -151,8 +160,21 @@ public record PluginSecrets(PluginServices<SecretReferences> plugins) {
                 .getOrCancel());
     }
 
-    private static Stream<Use> allUses(SecretReferences references, List<ServiceSpec> specs) {
-        return Stream.concat(references.ofResources().stream(), uses(references, specs));
+    private static Stream<Use> usesOf(SecretReferences references, View view, Collection<String> secrets, Specs specs) {
+        List<Optional<Set<String>>> names =
+                secrets.stream().map(references::findServices).toList();
+        Collection<Service> services = names.contains(Optional.empty())
+                ? view.services().all()
+                : names.stream()
+                        .flatMap(found -> found.orElseThrow().stream())
+                        .distinct()
+                        .sorted()
+                        .flatMap(name -> view.services().named(name).stream())
+                        .toList();
+        return Stream.concat(
+                        references.ofResources().stream(),
+                        uses(references, specs.apply(services).toList()))
+                .filter(use -> secrets.contains(use.secret()));
     }
 
     private static Stream<Use> uses(SecretReferences references, List<ServiceSpec> specs) {

@@ -15,6 +15,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceDependency.Condition;
 import org.skep.protocol.ServiceSpec;
+import org.skep.store.Dependents;
 import org.skep.store.View;
 
 /** Checks that the dependencies of a service exist and do not form a cycle. */
@@ -45,7 +46,7 @@ final class ServiceDependencyValidator {
             view.services().named(other).ifPresent(required -> checkCanComplete(after, required.getSpec()));
         }
         if (OnDemandJobs.isOnDemand(after) && !OnDemandJobs.isOnDemand(before)) {
-            view.services().all().forEach(dependent -> checkCanComplete(dependent.getSpec(), after));
+            new Dependents(view).waitingFor(name).forEach(dependent -> checkCanComplete(dependent.getSpec(), after));
         }
         if (after.getDependsOnCount() > 0) {
             checkNoCycle(name, after, view);

@@ -2,19 +2,16 @@ package org.skep.control.server.service;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
-import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.ComponentServiceObjects;
 import org.osgi.service.component.annotations.Component;
@@ -26,7 +23,6 @@ import org.skep.api.swarm.SecretReferences;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.ServiceOption;
-import org.skep.control.Stacks;
 import org.skep.control.plugin.PluginService;
 import org.skep.control.plugin.PluginServices;
 import org.skep.control.plugin.ServiceOptions;
@@ -34,11 +30,9 @@ import org.skep.control.server.ManagerStore;
 import org.skep.control.server.authz.CallAuthorization;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.LabelPorts;
-import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
 import org.skep.protocol.control.Explanation;
-import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Calls the {@link ServiceExtension}s of this node. Do not call this class inside a store transaction. */
@@ -141,9 +135,10 @@ public final class ServiceExtensions implements ServiceOptions {
             if (!withOption.isEmpty()) {
                 store.requireLeader();
                 View view = store.unfilteredView();
+                ServicesAfterChange after = new ServicesAfterChange(view, specs, removed);
                 for (ServiceSpec spec : withOption) {
                     if (isChanged(spec, view)) {
-                        check(extension, spec, new LazyList(() -> others(spec, specs, removed, view)));
+                        check(extension, spec, after.without(name(spec)));
                     }
                 }
             }
@@ -201,7 +196,7 @@ public final class ServiceExtensions implements ServiceOptions {
         }
         store.requireLeader();
         View view = store.localView();
-        List<ServiceDefinition> services = new LazyList(() -> afterChange(specs, removed, view));
+        List<ServiceDefinition> services = new ServicesAfterChange(view, specs, removed).all();
         for (ServiceSpec spec : specs) {
             List<Integer> added = addedPorts(spec, view);
             Map<Integer, String> reserved = added.isEmpty() ? Map.of() : reservedPorts(services);
@@ -324,32 +319,6 @@ public final class ServiceExtensions implements ServiceOptions {
                 service.publishedPorts());
     }
 
-    private static List<ServiceDefinition> others(
-            ServiceSpec spec, List<ServiceSpec> specs, Predicate<ServiceSpec> removed, View view) {
-        return afterChange(specs, removed, view).stream()
-                .filter(other -> !other.name().equals(name(spec)))
-                .toList();
-    }
-
-    private static List<ServiceDefinition> afterChange(
-            List<ServiceSpec> specs, Predicate<ServiceSpec> removed, View view) {
-        Set<String> replaced = specs.stream().map(ServiceExtensions::name).collect(Collectors.toSet());
-        Set<String> stacks =
-                specs.stream().map(spec -> Stacks.nameOf(spec.getAnnotations())).collect(Collectors.toSet());
-        Stream<ServiceSpec> unchanged = Stream.concat(
-                        view.services().all().stream().map(Service::getSpec),
-                        // Old revisions keep their addresses, except that an address can move within a stack.
-                        SpecsInUse.required(view)
-                                .filter(old ->
-                                        Stacks.nameOf(old.getAnnotations()).isEmpty()
-                                                || !stacks.contains(Stacks.nameOf(old.getAnnotations()))))
-                .distinct()
-                .filter(other -> !replaced.contains(name(other)) && !removed.test(other));
-        return Stream.concat(unchanged, specs.stream())
-                .<ServiceDefinition>map(SpecDefinition::new)
-                .toList();
-    }
-
     private static void check(
             PluginService<ServiceExtension> extension, ServiceSpec spec, List<ServiceDefinition> others) {
         try {
@@ -404,33 +373,5 @@ public final class ServiceExtensions implements ServiceOptions {
 
     private static String name(ServiceSpec spec) {
         return spec.getAnnotations().getName();
-    }
-
-    /** Builds the elements on first use, because most extensions do not read the other services. */
-    private static final class LazyList extends AbstractList<ServiceDefinition> {
-
-        private final Supplier<List<ServiceDefinition>> source;
-        private List<ServiceDefinition> elements;
-
-        LazyList(Supplier<List<ServiceDefinition>> source) {
-            this.source = source;
-        }
-
-        private synchronized List<ServiceDefinition> elements() {
-            if (elements == null) {
-                elements = source.get();
-            }
-            return elements;
-        }
-
-        @Override
-        public ServiceDefinition get(int index) {
-            return elements().get(index);
-        }
-
-        @Override
-        public int size() {
-            return elements().size();
-        }
     }
 }

@@ -33,6 +33,7 @@ import org.skep.protocol.control.ServiceList;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.rpc.ProposedId;
+import org.skep.store.Dependents;
 import org.skep.store.Revisions;
 import org.skep.store.View;
 
@@ -233,10 +234,7 @@ public final class ServiceOperations implements ControlMethods {
             ServiceWriter.remove(tx, service);
             // Docker's client removes a stack service by service, and then removes its secrets and networks.
             String stack = Stacks.nameOf(service.getSpec().getAnnotations());
-            if (!stack.isEmpty()
-                    && tx.services().all().stream()
-                            .noneMatch(other ->
-                                    stack.equals(Stacks.nameOf(other.getSpec().getAnnotations())))) {
+            if (!stack.isEmpty() && new Dependents(tx).ofStack(stack).findAny().isEmpty()) {
                 Revisions.emptyRecord(tx, stack);
             }
             return null;

@@ -20,6 +20,7 @@ import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.placement.PublishedPorts;
+import org.skep.store.Dependents;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
@@ -74,7 +75,7 @@ public final class ServiceResolver {
     /** A stack may move a port between its services, because the stack's rollback moves the port back. */
     private static void checkReservedPorts(Annotations owner, List<PortConfig> added, View view) {
         String stack = Stacks.nameOf(owner);
-        List<Service> earlier = SpecsInUse.awaitingRollback(view)
+        List<Service> earlier = SpecsInUse.awaitingRollback(view, new Dependents(view).publishing(added))
                 .filter(spec -> !spec.getAnnotations().getName().equals(owner.getName())
                         && (stack.isEmpty() || !stack.equals(Stacks.nameOf(spec.getAnnotations()))))
                 .map(spec -> Service.newBuilder().setSpec(spec).build())
@@ -89,14 +90,15 @@ public final class ServiceResolver {
 
     private static void checkPorts(String id, ServiceSpec spec, View view) {
         List<PortConfig> ports = spec.getEndpoint().getPortsList();
-        PublishedPorts.conflict(id, ports, view.services().all()).ifPresent(conflict -> {
-            Service owner = conflict.owner();
-            throw SkepException.state(
-                    "PORT_CONFLICT",
-                    "port " + conflict.port() + " is already in use by service " + Names.of(owner) + " ("
-                            + owner.getId() + ") as "
-                            + conflict.mode().name().toLowerCase(Locale.ROOT) + " port",
-                    "");
-        });
+        PublishedPorts.conflict(id, ports, new Dependents(view).publishing(ports))
+                .ifPresent(conflict -> {
+                    Service owner = conflict.owner();
+                    throw SkepException.state(
+                            "PORT_CONFLICT",
+                            "port " + conflict.port() + " is already in use by service " + Names.of(owner) + " ("
+                                    + owner.getId() + ") as "
+                                    + conflict.mode().name().toLowerCase(Locale.ROOT) + " port",
+                            "");
+                });
     }
 }

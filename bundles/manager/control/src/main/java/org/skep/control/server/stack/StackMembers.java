@@ -1,17 +1,20 @@
 package org.skep.control.server.stack;
 
 import com.google.protobuf.Message;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.control.Stacks;
 import org.skep.control.server.content.ContentKind;
-import org.skep.control.server.content.ContentReader;
+import org.skep.control.server.content.FirstVersionTable;
 import org.skep.control.server.content.StoredContent;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Network;
 import org.skep.protocol.Service;
+import org.skep.protocol.Volume;
+import org.skep.store.Dependents;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 
 /** Finds the objects of a stack by their label. */
@@ -20,26 +23,53 @@ public record StackMembers(String stack, View view) {
     /** A stack name that disables the ownership check, for restoring a backup. */
     public static final String ANY_STACK = "";
 
+    private static final TableIndex<Network> NETWORKS =
+            byStack(network -> network.getSpec().getAnnotations());
+    private static final TableIndex<Volume> VOLUMES =
+            byStack(volume -> volume.getSpec().getAnnotations());
+
+    private static <T> TableIndex<T> byStack(Function<T, Annotations> annotations) {
+        return TableIndex.of(object -> stackOf(annotations.apply(object)));
+    }
+
+    private static Stream<String> stackOf(Annotations annotations) {
+        return Stream.ofNullable(annotations.getLabelsMap().get(Stacks.LABEL));
+    }
+
     public List<Service> services() {
-        return filterMembers(view.services().all(), service -> service.getSpec().getAnnotations());
+        return new Dependents(view).ofStack(stack).toList();
     }
 
     public List<Network> networks() {
-        return filterMembers(view.networks().all(), network -> network.getSpec().getAnnotations());
+        return view.networks().by(NETWORKS).get(stack).toList();
+    }
+
+    public List<Volume> volumes() {
+        return view.volumes().by(VOLUMES).get(stack).toList();
     }
 
     /** Returns the first versions of the stack's secrets or configs. */
     public <T extends Message> List<StoredContent> contents(ContentKind<T> kind) {
-        return filterMembers(new ContentReader<>(kind, view).firstVersions().all(), StoredContent::annotations);
+        TableIndex<T> index = new TableIndex<>(
+                StackMembers.class,
+                "",
+                content -> stackOf(kind.read().apply(content).annotations()));
+        return kind.table()
+                .apply(view)
+                .by(index)
+                .get(stack)
+                .map(kind.read())
+                .filter(FirstVersionTable::isVisible)
+                .toList();
     }
 
-    private <T> List<T> filterMembers(Collection<T> all, Function<T, Annotations> annotations) {
-        return all.stream().filter(one -> isMember(annotations.apply(one))).toList();
+    boolean isWholeSwarm() {
+        return stack.equals(ANY_STACK);
     }
 
     /** Returns whether the object belongs to the stack. All objects belong to {@link #ANY_STACK}. */
     public boolean includes(Annotations annotations) {
-        return stack.equals(ANY_STACK) || isMember(annotations);
+        return isWholeSwarm() || isMember(annotations);
     }
 
     private boolean isMember(Annotations annotations) {

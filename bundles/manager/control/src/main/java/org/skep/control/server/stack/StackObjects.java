@@ -71,33 +71,34 @@ final class StackObjects {
     static Map<Key, Message> serving(StackMembers members) {
         View view = members.view();
         StackSpec.Builder stack = StackSpec.newBuilder();
-        view.networks().all().stream()
-                .filter(network -> members.includes(network.getSpec().getAnnotations()) && !network.getPendingDelete())
-                .forEach(network -> stack.addNetworks(network.getSpec()));
-        view.volumes().all().stream()
-                .filter(volume -> !volume.getPendingDelete())
-                .map(Volume::getSpec)
-                .filter(volume -> members.includes(volume.getAnnotations()))
-                .forEach(stack::addVolumes);
+        (members.isWholeSwarm() ? view.networks().all() : members.networks())
+                .stream()
+                        .filter(network -> !network.getPendingDelete())
+                        .forEach(network -> stack.addNetworks(network.getSpec()));
+        (members.isWholeSwarm() ? view.volumes().all() : members.volumes())
+                .stream()
+                        .filter(volume -> !volume.getPendingDelete())
+                        .map(Volume::getSpec)
+                        .forEach(stack::addVolumes);
         newest(ContentKind.SECRET, members).forEach(secret -> stack.addSecrets(secret.getSpec()));
         newest(ContentKind.CONFIG, members).forEach(config -> stack.addConfigs(config.getSpec()));
-        view.services().all().stream()
-                .filter(service -> members.includes(service.getSpec().getAnnotations()) && !service.getPendingDelete())
-                .map(service ->
-                        withNetworkNames(RollbackTarget.serving(view, service).getSpec(), view))
-                // The command of a one-off service must not run again.
-                .filter(spec -> !spec.getAnnotations().containsLabels(Stacks.ONE_OFF_LABEL))
-                .sorted(Comparator.comparing(spec -> spec.getAnnotations().getName()))
-                .forEach(stack::addServices);
+        (members.isWholeSwarm() ? view.services().all() : members.services())
+                .stream()
+                        .filter(service -> !service.getPendingDelete())
+                        .map(service -> withNetworkNames(
+                                RollbackTarget.serving(view, service).getSpec(), view))
+                        // The command of a one-off service must not run again.
+                        .filter(spec -> !spec.getAnnotations().containsLabels(Stacks.ONE_OFF_LABEL))
+                        .sorted(Comparator.comparing(
+                                spec -> spec.getAnnotations().getName()))
+                        .forEach(stack::addServices);
         return of(stack.build());
     }
 
     private static <T extends Message> Stream<T> newest(ContentKind<T> kind, StackMembers members) {
         ContentReader<T> reader = new ContentReader<>(kind, members.view());
-        return reader.firstVersions().all().stream()
-                .filter(first -> members.includes(first.annotations()))
-                .map(first -> first.mergedWith(reader.newest(first)))
-                .map(kind.write());
+        return (members.isWholeSwarm() ? reader.firstVersions().all() : members.contents(kind))
+                .stream().map(first -> first.mergedWith(reader.newest(first))).map(kind.write());
     }
 
     /** A network that is created again has another ID. */

@@ -199,7 +199,11 @@ public final class StackOperations implements ControlMethods {
         if (!unused.isEmpty()) {
             PluginSecrets.unlessFaulty(() -> extensions
                             .secrets()
-                            .users(Stream.concat(StackPruner.keptSpecs(view), written.getServicesList().stream())))
+                            .users(
+                                    view,
+                                    Set.copyOf(unused),
+                                    services -> Stream.concat(
+                                            StackPruner.keptSpecs(view, services), written.getServicesList().stream())))
                     .ifPresentOrElse(users -> unused.removeAll(users.keySet()), unused::clear);
         }
         return key -> key.noun().equals("secret") ? unused.contains(key.name()) : removed.test(key);
@@ -326,12 +330,9 @@ public final class StackOperations implements ControlMethods {
         NameValidator.checkNotBlank("stack", stack);
         store.requireLeader();
         View view = store.unfilteredView();
-        extensions
-                .secrets()
-                .checkUnused(
-                        secretNames(view, stack).toList(),
-                        SpecsInUse.required(view)
-                                .filter(isRemoved(stack, all -> true).negate()));
+        extensions.secrets().checkUnused(view, secretNames(view, stack).toList(), services -> SpecsInUse.required(
+                        view, services)
+                .filter(isRemoved(stack, all -> true).negate()));
         return store.update(tx -> {
             List<StackChange> changes = new ArrayList<>();
             Revisions.forget(tx, Revisions.ofStack(stack));

@@ -64,23 +64,22 @@ record StackPruner(StackMembers members, Transaction tx, Consumer<StackChange> o
             NetworkUsage usage = new NetworkUsage(network, tx);
             if (!network.getPendingDelete()
                     && selected.test(new Key("network", Names.of(network)))
-                    && keptSpecs(tx).noneMatch(usage::isUsedBy)
+                    && keptSpecs(tx, usage.candidates()).noneMatch(usage::isUsedBy)
                     && usage.containers().isEmpty()) {
                 removeNetwork(network);
             }
         }
         ContentKind.ALL.forEach(kind -> members.contents(kind).stream()
                 .filter(content -> selected.test(new Key(kind.noun(), content.name())))
-                .filter(content ->
-                        keptSpecs(tx).noneMatch(spec -> new ContentReader<>(kind, tx).isUsedBy(spec, content.name())))
+                .filter(content -> keptSpecs(tx, new ContentReader<>(kind, tx).candidates(content.name()))
+                        .noneMatch(spec -> new ContentReader<>(kind, tx).isUsedBy(spec, content.name())))
                 .forEach(content -> remove(kind, content)));
     }
 
     /** A release records the objects that it removes, so the record of a successful release keeps no object. */
-    static Stream<ServiceSpec> keptSpecs(View view) {
+    static Stream<ServiceSpec> keptSpecs(View view, Collection<Service> services) {
         return Stream.concat(
-                view.services().all().stream().flatMap(SpecsInUse::restorable),
-                SpecsInUse.ofUnsuccessfulReleases(view));
+                services.stream().flatMap(SpecsInUse::restorable), SpecsInUse.ofUnsuccessfulReleases(view));
     }
 
     /** @throws org.skep.api.SkepException {@code IN_USE} if an object is in use outside the stack */
@@ -91,7 +90,7 @@ record StackPruner(StackMembers members, Transaction tx, Consumer<StackChange> o
         for (Network network : members.networks()) {
             NetworkUsage usage = new NetworkUsage(network, tx);
             InUseCheck.check("network", Names.of(network), usage.services(), List.of());
-            InUseCheck.checkRollbackTargets("network", Names.of(network), tx, usage::isUsedBy);
+            InUseCheck.checkRollbackTargets("network", Names.of(network), tx, usage.candidates(), usage::isUsedBy);
             InUseCheck.check("network", Names.of(network), "container", usage.containers());
             removeNetwork(network);
         }

@@ -11,6 +11,7 @@ import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.StoredContent;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ConfigSpec;
+import org.skep.protocol.Names;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.ServiceSpec;
@@ -48,8 +49,7 @@ public record StackRevisionBuilder(StackMembers members) {
                         before.getVolumesList(),
                         deployed.getVolumesList(),
                         VolumeSpec::getAnnotations,
-                        names(members.view().volumes().all(), volume -> volume.getSpec()
-                                .getAnnotations())))
+                        existingVolumes(before)))
                 .addAllSecrets(carriedOver(
                         before.getSecretsList(),
                         deployed.getSecretsList(),
@@ -69,14 +69,22 @@ public record StackRevisionBuilder(StackMembers members) {
      */
     private <T extends Message> List<StoredContent> used(ContentKind<T> kind) {
         ContentReader<T> contents = new ContentReader<>(kind, members.view());
-        Set<String> used = members.view().services().all().stream()
-                .flatMap(service ->
-                        contents.referencedVersionIds(service.getSpec().getTask()))
-                .map(StoredContent::firstVersionId)
-                .collect(Collectors.toSet());
         return members.contents(kind).stream()
-                .filter(content -> used.contains(content.id()))
+                .filter(content -> contents.candidates(content.name()).stream()
+                        .flatMap(service ->
+                                contents.referencedVersionIds(service.getSpec().getTask()))
+                        .map(StoredContent::firstVersionId)
+                        .anyMatch(content.id()::equals))
                 .toList();
+    }
+
+    /** A stack can use a volume that existed before the stack, and therefore lacks the stack's label. */
+    private Set<String> existingVolumes(StackSpec stack) {
+        return stack.getVolumesList().stream()
+                .flatMap(volume ->
+                        members.view().volumes().named(volume.getAnnotations().getName()).stream())
+                .map(Names::of)
+                .collect(Collectors.toSet());
     }
 
     private static <T> Set<String> names(Collection<T> all, Function<T, Annotations> annotations) {

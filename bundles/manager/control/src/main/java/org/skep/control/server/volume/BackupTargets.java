@@ -10,6 +10,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Secret;
 import org.skep.protocol.volume.BackupTarget;
 import org.skep.protocol.volume.StoredBackupTarget;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 
 /** Reads backup targets. Each target is an internal secret, so that its credentials are stored like other secrets. */
@@ -17,14 +18,16 @@ public record BackupTargets(View view) {
     /** The name of a user's secret cannot contain a colon. */
     private static final String SECRET_PREFIX = "backup-target:";
 
+    private static final TableIndex<Secret> TARGETS = TableIndex.matching(
+            secret -> secret.getInternal() && Names.of(secret).startsWith(SECRET_PREFIX));
+
     public static String secretName(String target) {
         return SECRET_PREFIX + target;
     }
 
     /** Returns the targets without their credentials. */
     public List<BackupTarget> list() {
-        return view.secrets().all().stream()
-                .filter(secret -> secret.getInternal() && Names.of(secret).startsWith(SECRET_PREFIX))
+        return view.secrets().by(TARGETS).stream()
                 .map(BackupTargets::describe)
                 .sorted(Comparator.comparing(BackupTarget::getName))
                 .toList();

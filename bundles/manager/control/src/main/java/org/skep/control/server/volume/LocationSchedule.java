@@ -9,20 +9,15 @@ import org.skep.api.util.Backoff;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.View;
-import org.skep.store.loop.Loop;
 import org.skep.store.volume.VolumeLease;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decides when periodic work visits each location of an idle volume. */
 public final class LocationSchedule {
 
-    private static final Duration INTERVAL = Duration.ofSeconds(5);
+    static final Duration INTERVAL = Duration.ofSeconds(5);
 
     /** Measuring reads every directory, so the interval for a location doubles up to this limit. */
     private static final Backoff INTERVALS = new Backoff(INTERVAL, Duration.ofMinutes(10));
-
-    private static final Logger LOG = LoggerFactory.getLogger(LocationSchedule.class);
 
     /** If any of these values changes, the location's interval starts again. */
     private record Key(
@@ -47,24 +42,10 @@ public final class LocationSchedule {
         this.clock = clock;
     }
 
-    /** Runs the work at the shortest interval, until the loop is closed. */
-    public static void repeat(Loop loop, VolumeNodes.Work work) {
-        loop.after(INTERVAL, () -> {
-            try {
-                work.run();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } catch (RuntimeException e) {
-                LOG.error("cannot check the data of volumes", e);
-            }
-            repeat(loop, work);
-        });
-    }
-
     public void visitDue(View view, Visitor visitor) throws InterruptedException {
         Map<Key, Schedule> previous = schedules;
         schedules = new HashMap<>();
-        for (Volume volume : view.volumes().all()) {
+        for (Volume volume : VolumePoller.volumesOnNodes(view).stream().toList()) {
             for (VolumeLocation location : volume.getLocationsList()) {
                 boolean ready = view.nodes()
                         .get(location.getNodeId())

@@ -40,7 +40,11 @@ public final class VolumeController {
         storeLoops.add(new StoreLoop(loop, store, EnumSet.of(Kind.VOLUME), new VolumeLockExpiry(store)));
         storeLoops.add(
                 new StoreLoop(searchLoop, store, EnumSet.of(Kind.VOLUME, Kind.NODE), new VolumeSearch(store, broker)));
-        LocationSchedule.repeat(surveyLoop, new VolumeSurvey(store, broker, surveyLoop::now)::run);
+        storeLoops.add(new StoreLoop(
+                surveyLoop,
+                store,
+                EnumSet.of(Kind.VOLUME),
+                new VolumePoller(store, new VolumeSurvey(store, broker, surveyLoop::now)::run)));
     }
 
     @Deactivate

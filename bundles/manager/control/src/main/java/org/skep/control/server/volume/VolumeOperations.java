@@ -27,6 +27,7 @@ import org.skep.protocol.Ids;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
+import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
@@ -44,6 +45,7 @@ import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
 import org.skep.rpc.ProposedId;
+import org.skep.store.Dependents;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -316,24 +318,26 @@ public final class VolumeOperations implements ControlMethods {
 
     private static void checkUnused(View view, Volume volume) {
         String name = Names.of(volume);
-        List<String> services = view.services().all().stream()
+        List<Service> candidates = new VolumeUse(view).candidates(volume);
+        List<String> services = candidates.stream()
                 .filter(service -> new VolumeUse(view).isMountedBy(service, volume))
                 .map(Names::of)
                 .sorted()
                 .toList();
         InUseCheck.check("volume", name, services, taskNames(view, volume, task -> !InUseCheck.isStopping(task)));
-        InUseCheck.checkRollbackTargets("volume", name, view, spec -> mounts(spec.getTask(), name));
+        InUseCheck.checkRollbackTargets("volume", name, view, candidates, spec -> mounts(spec.getTask(), name));
         InUseCheck.checkStoppingTasks("volume", name, taskNames(view, volume, InUseCheck::isStopping));
     }
 
     private static List<String> taskNames(View view, Volume volume, Predicate<Task> filter) {
-        return view.tasks().all().stream()
-                .filter(InUseCheck::mayRun)
-                .filter(task -> new VolumeUse(view).uses(task, volume))
-                .filter(filter)
-                .map(TaskNames::full)
-                .sorted()
-                .toList();
+        return new Dependents(view)
+                .tasks(Dependents.Target.of(volume)).stream()
+                        .filter(Dependents::mayRun)
+                        .filter(task -> new VolumeUse(view).uses(task, volume))
+                        .filter(filter)
+                        .map(TaskNames::full)
+                        .sorted()
+                        .toList();
     }
 
     private static boolean mounts(TaskSpec task, String name) {

@@ -14,6 +14,7 @@ import org.skep.protocol.volume.VolumeReport;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Store;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
 import org.skep.store.loop.Reconciler;
@@ -29,6 +30,11 @@ public final class VolumeSearch implements Reconciler {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeSearch.class);
 
     private static final int NAMES_PER_REQUEST = 200;
+
+    private static final TableIndex<Volume> UNSEARCHED =
+            TableIndex.matching(volume -> needsSearch(volume) || volume.getRestored());
+    private static final TableIndex<Volume> UNSEARCHED_NODES =
+            TableIndex.of(volume -> volume.getUnsearchedNodeIdsList().stream());
 
     private final Store store;
     private final NodeRequestBroker broker;
@@ -63,8 +69,11 @@ public final class VolumeSearch implements Reconciler {
 
     /** Data that is found now becomes the current data only if the volume has none yet. */
     private void searchLate(Node node) throws InterruptedException {
-        List<Volume> volumes = store.view().volumes().all().stream()
-                .filter(volume -> volume.getUnsearchedNodeIdsList().contains(node.getId()) && !volume.getRestored())
+        List<Volume> volumes = store.view()
+                .volumes()
+                .by(UNSEARCHED_NODES)
+                .get(node.getId())
+                .filter(volume -> !volume.getRestored())
                 .toList();
         for (int from = 0; from < volumes.size(); from += NAMES_PER_REQUEST) {
             search(volumes.subList(from, Math.min(from + NAMES_PER_REQUEST, volumes.size())), List.of(node));
@@ -81,9 +90,7 @@ public final class VolumeSearch implements Reconciler {
 
     @Override
     public void resync(View view) throws InterruptedException {
-        List<Volume> unsearched = view.volumes().all().stream()
-                .filter(volume -> needsSearch(volume) || volume.getRestored())
-                .toList();
+        List<Volume> unsearched = view.volumes().by(UNSEARCHED).stream().toList();
         awaitingNodes = false;
         if (unsearched.isEmpty()) {
             return;

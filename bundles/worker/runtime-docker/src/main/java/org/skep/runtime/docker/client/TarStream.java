@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.util.concurrent.atomic.AtomicReference;
+import org.skep.api.util.Threads;
 
 /**
  * A tar archive that a background thread writes while the caller reads it. If writing fails, the read throws instead of
@@ -31,9 +32,7 @@ public final class TarStream extends FilterInputStream {
         PipedInputStream archive = new PipedInputStream(BUFFER_BYTES);
         PipedOutputStream out = new PipedOutputStream(archive);
         TarStream stream = new TarStream(archive);
-        Thread thread = new Thread(() -> stream.pack(packer, out), "archive");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("archive", () -> stream.pack(packer, out));
         return stream;
     }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.skep.api.SkepException;
 import org.skep.api.util.Backoff;
+import org.skep.api.util.Threads;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
 import org.slf4j.Logger;
@@ -88,9 +89,7 @@ public final class ContainerEventMonitor implements AutoCloseable {
 
     private synchronized void ensureStarted() {
         if (thread == null && !closed) {
-            thread = new Thread(this::run, "docker-events");
-            thread.setDaemon(true);
-            thread.start();
+            thread = Threads.start("docker-events", this::run);
         }
     }
 

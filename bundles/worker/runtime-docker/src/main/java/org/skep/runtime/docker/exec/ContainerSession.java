@@ -4,6 +4,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.skep.api.runtime.Exec;
 import org.skep.api.runtime.ExecOptions;
 import org.skep.api.runtime.ExecSink;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +27,7 @@ public abstract class ContainerSession implements Exec {
         this.options = options;
         this.sink = sink;
         this.inputWriter = new ExecInputWriter(options.input());
-        this.thread = new Thread(this::run, threadName);
-        thread.setDaemon(true);
+        this.thread = Threads.create(threadName, this::run);
     }
 
     public void start() {
