@@ -26,14 +26,14 @@
     <module>bundles/foundation/template</module>
     <module>bundles/foundation/http</module>
     <module>bundles/foundation/plugins</module>
-    <module>bundles/foundation/node</module>
-    <module>bundles/foundation/testkit</module>
     <module>bundles/manager/raft</module>
     <module>bundles/manager/control</module>
     <module>bundles/manager/orchestrator</module>
     <module>bundles/manager/allocator</module>
     <module>bundles/manager/scheduler</module>
     <module>bundles/manager/dispatcher</module>
+    <module>bundles/manager/images</module>
+    <module>bundles/manager/node</module>
     <module>bundles/worker/agent</module>
     <module>bundles/worker/runtime-docker</module>
     <module>bundles/worker/runtime-process</module>
@@ -49,7 +49,6 @@
     <module>bundles/features/logs</module>
     <module>bundles/features/volumes</module>
     <module>bundles/features/backups</module>
-    <module>bundles/features/images</module>
     <module>bundles/features/jobs</module>
     <module>bundles/features/image-updates</module>
     <module>bundles/features/releases</module>
@@ -69,6 +68,7 @@
     <module>plugins-network/overlay</module>
     <module>plugins-network/proxy</module>
     <module>plugins-volume-nfs</module>
+    <module>testkit</module>
     <module>distribution</module>
     <!-- The examples have no parent POM. They are listed here so that they are built and tested with Skep. -->
     <module>examples/plugin</module>

@@ -27,6 +27,15 @@ class ArchitectureIT {
     private static final Pattern QUALIFIED_TYPE = Pattern.compile("(org\\.skep(?:\\.[a-z0-9]+)+)\\.[A-Z]");
     private static final Pattern COMMENT_OR_STRING = Pattern.compile("(?m)^\\s*/?\\*.*|\"[^\"\\n]*\"");
 
+    /** The directories of each layer, lowest layer first. The manager and the worker do not use each other. */
+    private static final List<List<String>> LAYERS = List.of(
+            List.of("bundles/foundation"),
+            List.of("bundles/manager", "bundles/worker", "plugins-network", "plugins-volume-nfs"),
+            List.of("bundles/interfaces"),
+            List.of("shell-commands"),
+            List.of("bundles/features"),
+            List.of("testkit", "distribution", "examples"));
+
     /** The Skep packages that each bundle may import besides its own. Commands use the Control API, never the store. */
     private static final Map<String, Set<String>> ALLOWED_IMPORTS = Map.ofEntries(
             Map.entry("org.skep.protocol", Set.of("api", "api.network", "api.swarm")),
@@ -227,13 +236,7 @@ class ArchitectureIT {
     void packagesHaveNoCycles() throws IOException {
         Map<String, Set<String>> uses = new TreeMap<>();
         for (Path source : mainSources()) {
-            String code = COMMENT_OR_STRING.matcher(Files.readString(source)).replaceAll("");
-            String own = source.getParent()
-                    .toString()
-                    .replaceFirst(".*/src/main/java/", "")
-                    .replace('/', '.');
-            Set<String> used = uses.computeIfAbsent(own, name -> new TreeSet<>());
-            QUALIFIED_TYPE.matcher(code).results().forEach(type -> used.add(type.group(1)));
+            uses.computeIfAbsent(packageOf(source), name -> new TreeSet<>()).addAll(packagesUsedBy(source));
         }
         assertThat(uses.get("org.skep.agent")).contains("org.skep.protocol");
 
@@ -247,6 +250,53 @@ class ArchitectureIT {
             uses.values().removeIf(Set::isEmpty);
         } while (uses.size() < before);
         assertThat(uses).as("packages in cycles").isEmpty();
+    }
+
+    /** Reads the sources, because some modules are not bundles of the distribution. */
+    @Test
+    void modulesUseOnlyTheirOwnDirectoryAndLowerLayers() throws IOException {
+        List<Path> sources = mainSources();
+        Map<String, String> directories = new TreeMap<>();
+        sources.forEach(source -> directories.put(packageOf(source), layerDirectoryOf(source)));
+        assertThat(directories).containsEntry("org.skep.protocol", "bundles/foundation");
+
+        Set<String> violations = new TreeSet<>();
+        for (Path source : sources) {
+            String own = layerDirectoryOf(source);
+            for (String used : packagesUsedBy(source)) {
+                // Only generated packages and test helpers have no main sources.
+                String other = directories.getOrDefault(used, own);
+                if (!other.equals(own) && layerOf(other) >= layerOf(own)) {
+                    violations.add("%s in %s uses %s in %s".formatted(packageOf(source), own, used, other));
+                }
+            }
+        }
+        assertThat(violations).as("uses against the direction of the layers").isEmpty();
+    }
+
+    private static String layerDirectoryOf(Path source) {
+        return LAYERS.stream()
+                .flatMap(List::stream)
+                .filter(directory -> source.startsWith(Distribution.sources().resolve(directory)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(source + " is in no layer: add its directory to LAYERS"));
+    }
+
+    private static int layerOf(String directory) {
+        return (int)
+                LAYERS.stream().takeWhile(layer -> !layer.contains(directory)).count();
+    }
+
+    private static String packageOf(Path source) {
+        return source.getParent()
+                .toString()
+                .replaceFirst(".*/src/main/java/", "")
+                .replace('/', '.');
+    }
+
+    private static List<String> packagesUsedBy(Path source) throws IOException {
+        String code = COMMENT_OR_STRING.matcher(Files.readString(source)).replaceAll("");
+        return QUALIFIED_TYPE.matcher(code).results().map(type -> type.group(1)).toList();
     }
 
     /** Skips {@code target}, in which other tests create and delete files. */

@@ -25,8 +25,8 @@ import org.skep.itests.hosts.VirtualHosts;
 @Requires(RSYNC)
 class FeatureBundlesIT {
 
-    /** The core's commands require {@code images}. The test uses {@code alerts} as a plug-in that has lost its host. */
-    private static final Set<String> NOT_STOPPED = Set.of("org.skep.images", "org.skep.alerts");
+    /** The test uses {@code alerts} as a plug-in that has lost its host. */
+    private static final Set<String> NOT_STOPPED = Set.of("org.skep.alerts");
 
     /** One command of each stopped bundle that has commands. */
     private static final Map<String, String> COMMANDS = Map.ofEntries(
