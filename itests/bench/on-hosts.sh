@@ -5,6 +5,6 @@
 use_engine_28() { # makes the hosts run Engine 28 or later, for Skep's containers and for swarm mode
     [[ $(dockerd --version 2>/dev/null) =~ version\ ([0-9]+) ]] && ((BASH_REMATCH[1] >= 28)) && return
     local directory
-    directory=$("$root/.ci/unpack-engine" sid)
+    directory=$("$root/.ci/unpack-engine" sid 28)
     PATH=$directory:$PATH
 }
