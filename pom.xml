@@ -4,7 +4,7 @@
 
   <groupId>org.skep</groupId>
   <artifactId>org.skep.parent</artifactId>
-  <version>0.4.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Skep</name>
   <description>Docker's swarm mode on the JVM, built from hot-swappable OSGi bundles and operated from a swarm&gt; shell.</description>
@@ -77,6 +77,9 @@
   </modules>
 
   <properties>
+    <!-- The version of all modules. The examples have no parent POM, and repeat it as skep.version. -->
+    <revision>0.4.0</revision>
+
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Keep line numbers for stack traces. Local variable names would add 5 MB to each daemon's memory. -->
     <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
@@ -927,6 +930,32 @@
           <version>3.6.4</version>
         </plugin>
         <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>1.8.0</version>
+          <configuration>
+            <flattenMode>resolveCiFriendliesOnly</flattenMode>
+            <outputDirectory>${project.build.directory}</outputDirectory>
+            <flattenedPomFilename>${project.artifactId}-${project.version}.pom</flattenedPomFilename>
+            <updatePomFile>true</updatePomFile>
+          </configuration>
+          <executions>
+            <execution>
+              <!-- Maven would otherwise install POMs whose version is the name of the property -->
+              <id>flatten</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>flatten</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+        </plugin>
+        <plugin>
           <groupId>org.vafer</groupId>
           <artifactId>jdeb</artifactId>
           <version>1.15</version>
@@ -1004,6 +1033,10 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

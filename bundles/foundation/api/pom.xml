@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.skep</groupId>
     <artifactId>org.skep.parent</artifactId>
-    <version>0.4.0</version>
+    <version>${revision}</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
@@ -49,4 +49,28 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Writes a POM without a parent, so that the API can be published alone. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>flatten</id>
+                <phase>package</phase>
+                <configuration>
+                  <flattenMode>oss</flattenMode>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

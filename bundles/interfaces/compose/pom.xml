@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.skep</groupId>
     <artifactId>org.skep.parent</artifactId>
-    <version>0.4.0</version>
+    <version>${revision}</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
