@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.skep</groupId>
     <artifactId>org.skep.parent</artifactId>
-    <version>0.4.0</version>
+    <version>${revision}</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 
@@ -443,6 +443,21 @@
             </configuration>
           </execution>
           <execution>
+            <id>commit</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>${project.basedir}/src/main/release/write-commit</argument>
+                <argument>${project.build.directory}/commit</argument>
+                <argument>${project.basedir}/..</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>deb-doc</id>
             <phase>prepare-package</phase>
             <goals>
@@ -455,6 +470,7 @@
                 <argument>${project.build.directory}/deb-doc</argument>
                 <argument>${project.basedir}/../LICENSE</argument>
                 <argument>${project.version}</argument>
+                <argument>${project.build.outputTimestamp}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -612,4 +628,80 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- For the script "release": adds the SBOM and the third-party notices to the distribution. -->
+      <id>release</id>
+      <!-- org.skep.grpc embeds these libraries as optional dependencies, which the SBOM would omit -->
+      <dependencies>
+        <dependency>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-inprocess</artifactId>
+          <scope>runtime</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-netty-shaded</artifactId>
+          <scope>runtime</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-protobuf</artifactId>
+          <scope>runtime</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-stub</artifactId>
+          <scope>runtime</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>generate-resources</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <includeLicenseText>true</includeLicenseText>
+                  <outputFormat>json</outputFormat>
+                  <outputDirectory>${project.build.directory}/notices</outputDirectory>
+                  <outputName>sbom.cdx</outputName>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>notices</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>perl</executable>
+                  <arguments>
+                    <argument>${project.basedir}/src/main/release/write-notices</argument>
+                    <argument>${project.build.directory}/notices</argument>
+                    <classpath/>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

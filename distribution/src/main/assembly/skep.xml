@@ -42,6 +42,11 @@
         <include>*-${project.version}*.jar</include>
       </includes>
     </fileSet>
+    <!-- Only the profile "release" creates this directory -->
+    <fileSet>
+      <directory>${project.build.directory}/notices</directory>
+      <outputDirectory>share/doc</outputDirectory>
+    </fileSet>
     <!-- The projects of "plugin new". Filtering inserts the versions of the root POM. -->
     <fileSet>
       <directory>src/main/sdk/templates</directory>
@@ -55,6 +60,7 @@
       <includes>
         <include>README.md</include>
         <include>CONTRIBUTING.md</include>
+        <include>SECURITY.md</include>
         <include>LICENSE</include>
         <include>docs/**</include>
         <include>examples/**</include>
@@ -67,6 +73,10 @@
   <files>
     <file>
       <source>../LICENSE</source>
+    </file>
+    <file>
+      <source>${project.build.directory}/commit</source>
+      <outputDirectory>lib</outputDirectory>
     </file>
   </files>
   <!-- The number in the name of a directory under bundles/ is the start level of its bundles -->

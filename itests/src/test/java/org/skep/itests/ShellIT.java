@@ -47,6 +47,14 @@ class ShellIT {
     }
 
     @Test
+    void versionShowsTheCommitOfTheBuild() throws IOException {
+        String commit = Files.readString(Distribution.unpack().apiJar().resolveSibling("commit"));
+
+        assertThat(commit).matches("([0-9a-f]{12}(-dirty)?|unknown)\n");
+        assertThat(node.skep("version").expectSuccess()).containsPattern("Git commit: +" + commit);
+    }
+
+    @Test
     @Requires(SSH)
     void sshCommandHasSeparateStdoutStderrAndStatus() {
         Result good = node.ssh("node", "ls");

@@ -95,7 +95,7 @@ delete() {
     rm -rf --one-file-system "$real" "$1" || [ -z "$(ls -A "$real")" ]
 }
 
-from_package() { [ -e /var/lib/dpkg/info/skep.prerm ]; }
+from_package() { [ -e /var/lib/dpkg/info/skep.prerm ] || rpm -q skep >/dev/null 2>&1; }
 
 stop() {
     if [ -d /run/systemd/system ]; then
@@ -186,7 +186,7 @@ tools) # installs the programs that the Debian package recommends; prints warnin
     ;;
 unpack) # reads the distribution as a tar archive from standard input
     acquire_lock
-    ! from_package || fail "the host has another version of Skep from a package: upgrade it with apt"
+    ! from_package || fail "the host has another version of Skep from a package: upgrade it with apt or dnf"
     rm -rf "$home/new"
     mkdir "$home/new"
     tar x --no-same-owner --no-same-permissions -C "$home/new"
@@ -244,7 +244,7 @@ wipe) # NODE
     id=$(recorded_id nodeId)
     [ "${id:-$1}" = "$1" ] || fail "the host is now node $id: remove the old node without --wipe"
     ! from_package ||
-        fail "the host has Skep from a package: run 'skep swarm leave --force', then 'apt purge skep' on it"
+        fail "the host has Skep from a package: run 'skep swarm leave --force', then 'apt purge skep' on it, or 'dnf remove skep'"
     # An earlier attempt may have removed the installation
     [ -x "$home/bin/skep" ] ||
         fail "Skep is not installed in $home: uninstall it manually if it is elsewhere, and remove the node without --wipe"

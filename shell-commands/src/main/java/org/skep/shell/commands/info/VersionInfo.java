@@ -43,11 +43,14 @@ public final class VersionInfo implements ShellCommand {
     @Override
     public Outcome run(Session session) {
         Swarm.Status status = swarm.status();
+        // bin/skepd sets the property from lib/commit.
+        String commit = System.getProperty("skep.commit", "unknown");
         String java = Runtime.version().toString();
         String platform = HostPlatform.os() + "/" + System.getProperty("os.arch", "");
         if (format.isSet()) {
             Map<String, Object> server = new LinkedHashMap<>();
             server.put("Version", config.version());
+            server.put("GitCommit", commit);
             server.put("JavaVersion", java);
             server.put("Os", HostPlatform.os());
             server.put("Arch", System.getProperty("os.arch", ""));
@@ -61,6 +64,7 @@ public final class VersionInfo implements ShellCommand {
         return new KeyValueLayout()
                 .group("Client", layout -> layout.field("Version", config.version()))
                 .group("Server", layout -> layout.field("Version", config.version())
+                        .field("Git commit", commit)
                         .field("Java version", java)
                         .field("OS/Arch", platform)
                         .field("Runtime", status.runtime().isEmpty() ? "none" : status.runtime())
