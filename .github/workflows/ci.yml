@@ -1,0 +1,42 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+    inputs:
+      long:
+        description: Run the long tests instead of the regular tests
+        type: boolean
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    # .ci/run needs Debian 12, and the privileges to create namespaces and to start Docker Engines.
+    container:
+      image: debian:12
+      options: --privileged --init
+      # The engines cannot store their layers on the container's overlay file system.
+      volumes:
+        - /var/lib/skep-ci-docker
+        - /var/tmp
+        - /tmp
+        - /lib/modules:/lib/modules:ro
+    env:
+      # Java reads the home directory from /etc/passwd, and the scripts read this variable.
+      HOME: /root
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl default-jdk-headless git
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # for the upgrade from the previous release
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run ${{ inputs.long && '--long' || '' }}
