@@ -4,8 +4,8 @@
   <parent>
     <groupId>org.skep</groupId>
     <artifactId>org.skep.parent</artifactId>
-    <version>0.4.0</version>
-    <relativePath>../../../pom.xml</relativePath>
+    <version>${revision}</version>
+    <relativePath>../pom.xml</relativePath>
   </parent>
 
   <artifactId>org.skep.testkit</artifactId>
