@@ -68,7 +68,7 @@
     <module>plugins-network/overlay</module>
     <module>plugins-network/proxy</module>
     <module>plugins-volume-nfs</module>
-    <module>testkit</module>
+    <module>bundles/testing/testkit</module>
     <module>distribution</module>
     <!-- The examples have no parent POM. They are listed here so that they are built and tested with Skep. -->
     <module>examples/plugin</module>

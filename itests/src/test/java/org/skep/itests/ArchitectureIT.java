@@ -34,7 +34,7 @@ class ArchitectureIT {
             List.of("bundles/interfaces"),
             List.of("shell-commands"),
             List.of("bundles/features"),
-            List.of("testkit", "distribution", "examples"));
+            List.of("bundles/testing", "distribution", "examples"));
 
     /** The Skep packages that each bundle may import besides its own. Commands use the Control API, never the store. */
     private static final Map<String, Set<String>> ALLOWED_IMPORTS = Map.ofEntries(
