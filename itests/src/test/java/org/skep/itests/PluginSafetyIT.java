@@ -10,6 +10,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.itests.ProcessRunner.Result;
 
 /** Tests versions of a driver that do not start, on one node. */
@@ -154,5 +156,55 @@ class PluginSafetyIT {
         createService("replaced");
         node.skep("service", "rm", "replaced").expectSuccess();
         node.skep("plugin", "rm", "faulty").expectSuccess();
+    }
+
+    /** The start timeout exceeds the time limit of the test, so the test fails if a command waits for the start. */
+    @ParameterizedTest
+    @ValueSource(strings = {"blocks", "ignores interrupts"})
+    void blockedStartDoesNotDelayItsReplacement(String fault) {
+        startBlocked("install", "--name=faulty", jar(1, fault));
+        assertThat(node.skep("plugin", "update", "faulty", jar(2, "none")).expectSuccess())
+                .contains("faulty 2.0.0 runs on 1 of 1 nodes");
+
+        startBlocked("update", "faulty", jar(3, fault));
+        assertThat(node.skep("plugin", "rollback", "faulty").expectSuccess())
+                .contains("faulty 2.0.0 runs on 1 of 1 nodes");
+
+        startBlocked("update", "faulty", jar(4, fault));
+        assertThat(node.skep("plugin", "update", "faulty", jar(5, "none")).expectSuccess())
+                .contains("faulty 5.0.0 runs on 1 of 1 nodes");
+        createService("replaced");
+        node.skep("service", "rm", "replaced").expectSuccess();
+
+        startBlocked("update", "faulty", jar(6, fault));
+        node.skep("plugin", "rm", "faulty").expectSuccess();
+    }
+
+    private static void startBlocked(String verb, String plugin, String jar) {
+        node.skep("plugin", verb, "--detach", "--start-timeout", "1h", plugin, jar)
+                .expectSuccess();
+        await("diag reports the start")
+                .atMost(TIMEOUT)
+                .until(() -> node.skep("bundle", "diag", BUNDLE).out().contains("is still starting"));
+    }
+
+    @Test
+    void bundleStartFailsIfAComponentFails() {
+        node.skep("bundle", "install", jar(1, "none")).expectSuccess();
+        node.skep("bundle", "stop", BUNDLE).expectSuccess();
+        // A stopped bundle stays stopped, so the update does not find the fault.
+        node.skep("bundle", "update", BUNDLE, jar(2, "throws")).expectSuccess();
+        try {
+            assertThat(node.skep("bundle", "start", BUNDLE).expect(1).err()).contains("no licence file");
+
+            node.skep("bundle", "stop", "--timeout", "1m", BUNDLE).expectSuccess();
+            node.skep("bundle", "update", BUNDLE, jar(3, "blocks")).expectSuccess();
+            assertThat(node.skep("bundle", "start", "--timeout", "1s", BUNDLE)
+                            .expect(1)
+                            .err())
+                    .contains("timed out after 1s");
+        } finally {
+            node.skep("bundle", "uninstall", BUNDLE).expectSuccess();
+        }
     }
 }

@@ -37,9 +37,9 @@ public interface Plugins {
     /** Returns the drivers that a started bundle declares. */
     Drivers drivers(String bundle);
 
-    Change start(String bundle);
+    Change start(String bundle, Duration timeout);
 
-    Change stop(String bundle);
+    Change stop(String bundle, Duration timeout);
 
     Change uninstall(String bundle);
 

@@ -35,7 +35,7 @@ public final class BundleInstall implements ShellCommand {
     private DryRunOption options = new DryRunOption();
 
     @Mixin
-    private StartTimeoutOption timeout = new StartTimeoutOption();
+    private BundleTimeoutOption timeout = new BundleTimeoutOption();
 
     @Mixin
     private IfNotExistsOption ifNotExists = new IfNotExistsOption();

@@ -12,6 +12,7 @@ import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.plugins.Plugins;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code bundle start BUNDLE}. */
@@ -29,6 +30,9 @@ public final class BundleStart implements ShellCommand {
             completionCandidates = BundleNames.class)
     private String bundle;
 
+    @Mixin
+    private BundleTimeoutOption timeout = new BundleTimeoutOption();
+
     @Activate
     public BundleStart(@Reference Plugins plugins) {
         this.plugins = plugins;
@@ -36,6 +40,6 @@ public final class BundleStart implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return Outcome.text(plugins.start(bundle).apply().toArray(String[]::new));
+        return Outcome.text(plugins.start(bundle, timeout.value()).apply().toArray(String[]::new));
     }
 }

@@ -35,6 +35,9 @@ public final class BundleStop implements ShellCommand {
     @Mixin
     private DryRunOption options = new DryRunOption();
 
+    @Mixin
+    private BundleTimeoutOption timeout = new BundleTimeoutOption();
+
     @Activate
     public BundleStop(@Reference Plugins plugins) {
         this.plugins = plugins;
@@ -42,6 +45,6 @@ public final class BundleStop implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        return options.apply(plugins.stop(bundle), session);
+        return options.apply(plugins.stop(bundle, timeout.value()), session);
     }
 }

@@ -37,7 +37,7 @@ public final class BundleUpdate implements ShellCommand {
     private DryRunOption options = new DryRunOption();
 
     @Mixin
-    private StartTimeoutOption timeout = new StartTimeoutOption();
+    private BundleTimeoutOption timeout = new BundleTimeoutOption();
 
     @Activate
     public BundleUpdate(@Reference Plugins plugins) {

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
+import org.skep.api.command.TimeoutConverter;
 import org.skep.control.Control;
 import org.skep.protocol.Node;
 import org.skep.protocol.Times;
@@ -24,14 +25,14 @@ public final class PluginWaitOptions {
             names = "--timeout",
             paramLabel = "DURATION",
             description = "Maximum time to wait (default: until the nodes have reported or timed out)",
-            converter = PositiveDuration.class)
+            converter = TimeoutConverter.class)
     private Duration timeout;
 
     @Option(
             names = "--start-timeout",
             paramLabel = "DURATION",
             description = "Maximum time for the plugin's start on each node (default: the plugin's last value, or 30s)",
-            converter = PositiveDuration.class)
+            converter = TimeoutConverter.class)
     private Duration startTimeout;
 
     SwarmPlugin withStartTimeout(SwarmPlugin plugin) {

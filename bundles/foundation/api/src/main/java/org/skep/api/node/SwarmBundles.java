@@ -3,6 +3,7 @@ package org.skep.api.node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * Manages this node's copies of the plug-in bundles that the swarm installs on every node. This service is always
@@ -30,8 +31,13 @@ public interface SwarmBundles {
      */
     void bring(String digest, byte[] jar) throws InterruptedException;
 
-    /** Like {@link #bring(String, byte[])}, with a time limit for the start of the bundle's components. */
-    default void bring(String digest, byte[] jar, Duration startTimeout) throws InterruptedException {
+    /**
+     * Like {@link #bring(String, byte[])}, with a time limit for the start of the bundle's components.
+     *
+     * @param cancelled whether the swarm no longer needs this version; if so, the start is interrupted and undone
+     */
+    default void bring(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
+            throws InterruptedException {
         bring(digest, jar);
     }
 

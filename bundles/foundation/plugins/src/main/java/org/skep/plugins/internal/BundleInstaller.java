@@ -8,6 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -44,6 +47,12 @@ public final class BundleInstaller {
     /** The stop of a version that is blocked in its start would only wait for the blocked constructor. */
     private static final Duration BLOCKED_STOP_TIMEOUT = Duration.ofMillis(500);
 
+    /**
+     * Separates dry runs from changes of the installed bundles. A change releases this lock while a bundle starts, so
+     * that the replacement of a blocked version can be checked. Changes exclude each other with this object's monitor.
+     */
+    private final Lock bundlesLock = new ReentrantLock();
+
     private final BundleTasks tasks = new BundleTasks();
     private final BundleContext context;
     private final FrameworkWiring wiring;
@@ -71,8 +80,13 @@ public final class BundleInstaller {
     }
 
     /** Installs and starts the bundle. If the bundle or one of its components fails, uninstalls the bundle again. */
-    synchronized List<String> install(BundleFile file, String location, Duration timeout) throws InterruptedException {
+    synchronized List<String> install(BundleFile file, String location, Duration timeout, BooleanSupplier cancelled)
+            throws InterruptedException {
         awaitFrameworkStart();
+        return locked(() -> installLocked(file, location, timeout, cancelled));
+    }
+
+    private List<String> installLocked(BundleFile file, String location, Duration timeout, BooleanSupplier cancelled) {
         Bundle bundle;
         try {
             bundle = context.installBundle(location, file.stream());
@@ -80,7 +94,7 @@ public final class BundleInstaller {
             throw failure(file + " cannot be installed", e);
         }
         try {
-            startComponents(bundle, Set.of(), timeout);
+            startComponents(bundle, Set.of(), timeout, cancelled);
         } catch (SkepException e) {
             throw undo(bundle, e, () -> {
                 stopFailed(bundle, e);
@@ -115,9 +129,16 @@ public final class BundleInstaller {
     }
 
     /** Updates a bundle. Rolls back if the new version or one of its components fails or blocks. */
-    synchronized List<String> update(Bundle bundle, BundleFile file, PreviousVersion previous, Duration timeout)
+    synchronized List<String> update(
+            Bundle bundle, BundleFile file, PreviousVersion previous, Duration timeout, BooleanSupplier cancelled)
             throws InterruptedException {
         awaitFrameworkStart();
+        return locked(() -> updateLocked(bundle, file, previous, timeout, cancelled));
+    }
+
+    private List<String> updateLocked(
+            Bundle bundle, BundleFile file, PreviousVersion previous, Duration timeout, BooleanSupplier cancelled)
+            throws InterruptedException {
         if (restartsInstaller(bundle)) {
             return updateOwnDependency(bundle, file, previous);
         }
@@ -127,18 +148,19 @@ public final class BundleInstaller {
         try {
             replace(bundle, file + " cannot be installed", () -> bundle.update(file.stream()));
             if (start) {
-                startComponents(bundle, drivers, timeout);
+                startComponents(bundle, drivers, timeout, cancelled);
             }
         } catch (SkepException e) {
             throw undo(bundle, e, () -> {
                 previous.restoreFile();
                 stopFailed(bundle, e);
-                boolean blocked = e.code().equals(BundleTasks.TIMED_OUT) && tasks.isBlocked(file.name());
+                boolean blocked = BundleTasks.wasAborted(e) && tasks.isBlocked(file.name());
                 Bundle restored = blocked ? reinstall(bundle, file, previous) : bundle;
                 replace(restored, "the previous version cannot be restored", () -> previous.restore(restored));
                 if (start) {
                     // The previous version must not fail because a user has chosen a short timeout.
-                    startComponents(restored, Set.of(), Collections.max(List.of(timeout, Plugins.START_TIMEOUT)));
+                    startComponents(
+                            restored, Set.of(), Collections.max(List.of(timeout, Plugins.START_TIMEOUT)), () -> false);
                 }
             });
         }
@@ -198,7 +220,7 @@ public final class BundleInstaller {
     }
 
     private void stopFailed(Bundle bundle, SkepException failure) {
-        stopTemporarily(bundle, failure.code().equals(BundleTasks.TIMED_OUT) ? BLOCKED_STOP_TIMEOUT : STOP_TIMEOUT);
+        stopTemporarily(bundle, BundleTasks.wasAborted(failure) ? BLOCKED_STOP_TIMEOUT : STOP_TIMEOUT);
     }
 
     /** A bundle that throws an exception, or that stops only after an interrupt, must still be replaceable. */
@@ -247,11 +269,11 @@ public final class BundleInstaller {
     }
 
     /**
-     * Starts the bundle, and activates each component that this node can run.
+     * Starts the bundle, and activates each component that this node can run. The caller holds {@link #bundlesLock}.
      *
      * @param drivers the drivers that the previous version had registered
      */
-    private void startComponents(Bundle bundle, Set<String> drivers, Duration timeout) {
+    private void startComponents(Bundle bundle, Set<String> drivers, Duration timeout, BooleanSupplier cancelled) {
         String failure = name(bundle) + " failed to start";
         ServiceActivator activator = new ServiceActivator(bundle, diagnostics);
         // Skep's own components rely on late activation to avoid cycles.
@@ -260,13 +282,17 @@ public final class BundleInstaller {
                 ? Optional.of(context.registerService(EventListenerHook.class, activator, null))
                 : Optional.empty();
         diagnostics.setStarting(bundle, true);
+        // Without the lock, the start could wire the bundle to the candidate of a dry run.
+        wiring.resolveBundles(List.of(bundle));
+        bundlesLock.unlock();
         try {
-            tasks.run(bundle.getSymbolicName(), failure, timeout, GRACE_PERIOD, () -> {
+            tasks.run(bundle.getSymbolicName(), failure, timeout, GRACE_PERIOD, cancelled, () -> {
                 bundle.start(Bundle.START_ACTIVATION_POLICY);
                 activator.finish();
             });
         } finally {
             activator.abandon();
+            bundlesLock.lock();
             diagnostics.setStarting(bundle, false);
             hook.ifPresent(ServiceRegistration::unregister);
         }
@@ -330,28 +356,39 @@ public final class BundleInstaller {
     }
 
     synchronized List<String> uninstall(Bundle bundle) throws InterruptedException {
-        String name = name(bundle);
-        boolean restartsInstaller = restartsInstaller(bundle);
-        stopAndUninstall(bundle);
-        refresh(bundle, restartsInstaller);
-        return List.of("uninstalled " + name);
+        return locked(() -> {
+            String name = name(bundle);
+            boolean restartsInstaller = restartsInstaller(bundle);
+            stopAndUninstall(bundle);
+            refresh(bundle, restartsInstaller);
+            return List.of("uninstalled " + name);
+        });
     }
 
-    List<String> start(Bundle bundle) {
-        try {
-            bundle.start(Bundle.START_ACTIVATION_POLICY);
+    /** Fails if a component fails. The bundle then stays started, because its other components may work. */
+    List<String> start(Bundle bundle, Duration timeout) {
+        return locked(() -> {
+            startComponents(bundle, Set.of(), timeout, () -> false);
             return report("started", bundle);
-        } catch (BundleException e) {
-            throw failure(name(bundle) + " failed to start", e);
-        }
+        });
     }
 
-    List<String> stop(Bundle bundle) {
+    List<String> stop(Bundle bundle, Duration timeout) {
+        tasks.run(bundle.getSymbolicName(), name(bundle) + " failed to stop", timeout, GRACE_PERIOD, bundle::stop);
+        return List.of("stopped " + name(bundle));
+    }
+
+    interface Action<T, E extends Exception> {
+        T run() throws E;
+    }
+
+    /** Runs the action while no other thread installs, replaces or uninstalls a bundle. */
+    <T, E extends Exception> T locked(Action<T, E> action) throws E {
+        bundlesLock.lock();
         try {
-            bundle.stop();
-            return List.of("stopped " + name(bundle));
-        } catch (BundleException e) {
-            throw failure(name(bundle) + " failed to stop", e);
+            return action.run();
+        } finally {
+            bundlesLock.unlock();
         }
     }
 
@@ -369,7 +406,11 @@ public final class BundleInstaller {
      * Installs the candidate temporarily, and runs the planner on the candidate. The candidate is neither resolved nor
      * started.
      */
-    private synchronized List<String> dryRun(BundleFile file, Optional<Bundle> replaced, Planner planner) {
+    private List<String> dryRun(BundleFile file, Optional<Bundle> replaced, Planner planner) {
+        return locked(() -> dryRunLocked(file, replaced, planner));
+    }
+
+    private List<String> dryRunLocked(BundleFile file, Optional<Bundle> replaced, Planner planner) {
         Bundle candidate;
         try {
             candidate = context.installBundle("trial:" + file.name(), file.stream());

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleException;
 import org.skep.api.SkepException;
@@ -15,11 +16,12 @@ import org.slf4j.LoggerFactory;
 /** Runs each step that calls a bundle's code on a separate thread, so that a bundle that blocks cannot block the caller. */
 final class BundleTasks {
 
-    static final String TIMED_OUT = "BUNDLE_BLOCKED";
+    private static final String TIMED_OUT = "BUNDLE_BLOCKED";
+    static final String CANCELLED = "BUNDLE_CANCELLED";
 
     private static final Logger LOG = LoggerFactory.getLogger(BundleTasks.class);
 
-    private static final Duration INTERRUPT_INTERVAL = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** By symbolic name, the last thread that has ignored an interrupt. Java cannot end such a thread. */
     private final Map<String, Thread> blockedThreads = new ConcurrentHashMap<>();
@@ -37,6 +39,17 @@ final class BundleTasks {
      * @throws SkepException if the step fails or times out
      */
     void run(String bundle, String failure, Duration timeout, Duration gracePeriod, Step step) {
+        run(bundle, failure, timeout, gracePeriod, () -> false, step);
+    }
+
+    /** Also interrupts the step as soon as the step is cancelled. */
+    void run(
+            String bundle,
+            String failure,
+            Duration timeout,
+            Duration gracePeriod,
+            BooleanSupplier cancelled,
+            Step step) {
         FutureTask<Void> task = new FutureTask<>(() -> {
             step.run();
             return null;
@@ -44,16 +57,21 @@ final class BundleTasks {
         Thread thread = new Thread(task, "skep-bundle-" + bundle);
         thread.setDaemon(true);
         thread.start();
-        if (!join(thread, timeout)) {
-            StackTraceElement[] stack = thread.getStackTrace();
-            Throwable blocked = new Throwable("the stack of " + thread.getName());
-            blocked.setStackTrace(stack);
-            LOG.warn("{} within {}", failure, format(timeout), blocked);
-            if (!interrupt(thread, gracePeriod)) {
-                blockedThreads.put(bundle, thread);
+        long start = System.nanoTime();
+        while (!join(thread, POLL_INTERVAL)) {
+            if (cancelled.getAsBoolean()) {
+                abort(bundle, thread, gracePeriod);
+                throw cancelled(failure);
             }
-            throw SkepException.external(
-                    TIMED_OUT, failure + ": timed out after " + format(timeout) + location(stack), "", null);
+            if (System.nanoTime() - start >= timeout.toNanos()) {
+                StackTraceElement[] stack = thread.getStackTrace();
+                Throwable blocked = new Throwable("the stack of " + thread.getName());
+                blocked.setStackTrace(stack);
+                LOG.warn("{} within {}", failure, format(timeout), blocked);
+                abort(bundle, thread, gracePeriod);
+                throw SkepException.external(
+                        TIMED_OUT, failure + ": timed out after " + format(timeout) + location(stack), "", null);
+            }
         }
         try {
             task.get();
@@ -64,23 +82,30 @@ final class BundleTasks {
         }
     }
 
+    static SkepException cancelled(String failure) {
+        return SkepException.state(CANCELLED, failure + ": the swarm no longer needs this version", "");
+    }
+
+    /** Returns whether the step did not end on its own. */
+    static boolean wasAborted(SkepException failure) {
+        return failure.code().equals(TIMED_OUT) || failure.code().equals(CANCELLED);
+    }
+
     /** Returns whether an earlier step of the bundle still runs. */
     boolean isBlocked(String bundle) {
         blockedThreads.values().removeIf(thread -> !thread.isAlive());
         return blockedThreads.containsKey(bundle);
     }
 
-    /**
-     * Repeats the interrupt, because the next component may block too.
-     *
-     * @return whether the thread has ended
-     */
-    private static boolean interrupt(Thread thread, Duration gracePeriod) {
+    /** Repeats the interrupt, because the next component may block too. */
+    private void abort(String bundle, Thread thread, Duration gracePeriod) {
         long start = System.nanoTime();
         do {
             thread.interrupt();
-        } while (!join(thread, INTERRUPT_INTERVAL) && System.nanoTime() - start < gracePeriod.toNanos());
-        return !thread.isAlive();
+        } while (!join(thread, POLL_INTERVAL) && System.nanoTime() - start < gracePeriod.toNanos());
+        if (thread.isAlive()) {
+            blockedThreads.put(bundle, thread);
+        }
     }
 
     /** Returns whether the thread has ended. Keeps the caller's interrupt flag. */

@@ -187,8 +187,8 @@ public final class DeployDirectory {
         List<String> plan = existing == null ? installer.planInstall(file) : installer.planUpdate(existing, file);
         LOG.info("deploy/{}: {}", name, String.join("; ", plan));
         List<String> report = existing == null
-                ? installer.install(file, LOCATION_PREFIX + name, Plugins.START_TIMEOUT)
-                : installer.update(existing, file, PreviousVersion.UNAVAILABLE, Plugins.START_TIMEOUT);
+                ? installer.install(file, LOCATION_PREFIX + name, Plugins.START_TIMEOUT, () -> false)
+                : installer.update(existing, file, PreviousVersion.UNAVAILABLE, Plugins.START_TIMEOUT, () -> false);
         LOG.info("deploy/{}: {}", name, String.join("; ", report));
     }
 

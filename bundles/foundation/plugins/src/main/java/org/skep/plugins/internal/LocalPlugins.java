@@ -65,7 +65,7 @@ public final class LocalPlugins implements Plugins {
             files.delete(bundle.name());
             files.save(bundle);
             try {
-                return installer.install(bundle, PluginFiles.location(bundle.name()), timeout);
+                return installer.install(bundle, PluginFiles.location(bundle.name()), timeout, () -> false);
             } catch (SkepException | InterruptedException e) {
                 files.delete(bundle.name());
                 throw e;
@@ -95,9 +95,9 @@ public final class LocalPlugins implements Plugins {
             if (origin == Origin.SKEP) {
                 // The bundle's location is the original jar in the distribution, so Bundle.update() without a stream
                 // rolls back to that jar.
-                return installer.update(bundle, replacement, Bundle::update, timeout);
+                return installer.update(bundle, replacement, Bundle::update, timeout, () -> false);
             }
-            return installer.update(bundle, replacement, files.save(replacement), timeout);
+            return installer.update(bundle, replacement, files.save(replacement), timeout, () -> false);
         });
     }
 
@@ -107,15 +107,15 @@ public final class LocalPlugins implements Plugins {
     }
 
     @Override
-    public Change start(String idOrName) {
+    public Change start(String idOrName, Duration timeout) {
         Bundle bundle = find(idOrName);
         return new PlannedChange(
                 List.of("start " + bundle.getSymbolicName() + " " + bundle.getVersion()),
-                () -> installer.start(bundle));
+                () -> installer.start(bundle, timeout));
     }
 
     @Override
-    public Change stop(String idOrName) {
+    public Change stop(String idOrName, Duration timeout) {
         Bundle bundle = find(idOrName);
         rejectFramework(bundle);
         if (installer.restartsInstaller(bundle) || isRequiredByShell(bundle)) {
@@ -124,7 +124,7 @@ public final class LocalPlugins implements Plugins {
                     bundle.getSymbolicName() + " is required by this shell and could not be started again",
                     "stop skepd instead");
         }
-        return new PlannedChange(installer.planStop(bundle), () -> installer.stop(bundle));
+        return new PlannedChange(installer.planStop(bundle), () -> installer.stop(bundle, timeout));
     }
 
     @Override

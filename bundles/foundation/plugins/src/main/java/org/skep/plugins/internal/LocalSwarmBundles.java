@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -46,14 +47,11 @@ public final class LocalSwarmBundles implements SwarmBundles {
         files = new PluginFiles(config.stateDir());
     }
 
-    /**
-     * Checks that the jar can be installed as a swarm plug-in, without installing it. Waits for an installation in
-     * progress, which may replace the bundle.
-     */
+    /** Checks that the jar can be installed as a swarm plug-in, without installing it. */
     @Override
-    public synchronized Description check(String file, byte[] jar) {
+    public Description check(String file, byte[] jar) {
         BundleFile bundle = BundleFile.of(file, jar);
-        validate(bundle);
+        installer.locked(() -> validate(bundle));
         return new Description(bundle.name(), bundle.version().toString(), bundle.summary());
     }
 
@@ -115,20 +113,24 @@ public final class LocalSwarmBundles implements SwarmBundles {
 
     @Override
     public void bring(String digest, byte[] jar) throws InterruptedException {
-        bring(digest, jar, Plugins.START_TIMEOUT);
+        bring(digest, jar, Plugins.START_TIMEOUT, () -> false);
     }
 
     /** Installs the plug-in, or updates it if another version is installed. */
     @Override
-    public synchronized void bring(String digest, byte[] jar, Duration startTimeout) throws InterruptedException {
+    public synchronized void bring(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
+            throws InterruptedException {
         BundleFile file = BundleFile.of("the jar", jar);
+        if (cancelled.getAsBoolean()) {
+            throw BundleTasks.cancelled(file + " was not installed");
+        }
         FailedUpdate previousFailure = failedUpdates.get(file.name());
         if (previousFailure != null
                 && previousFailure.digest().equals(digest)
                 && (find(file.name()).isPresent() || installer.isBlocked(file.name()))) {
             throw previousFailure.reason();
         }
-        Optional<Bundle> existing = validate(file);
+        Optional<Bundle> existing = installer.locked(() -> validate(file));
         if (existing.filter(BundleStates::isRunning).isPresent()
                 && files.digest(file.name()).equals(digest)) {
             // The swarm has rolled back an update that this node had already undone.
@@ -138,25 +140,32 @@ public final class LocalSwarmBundles implements SwarmBundles {
         PreviousVersion previous = files.saveSwarmPlugin(file);
         if (existing.isPresent()) {
             try {
-                installer.update(existing.get(), file, previous, startTimeout);
+                installer.update(existing.get(), file, previous, startTimeout, cancelled);
             } catch (SkepException e) {
-                failedUpdates.put(file.name(), new FailedUpdate(digest, startTimeout, e));
+                recordFailure(file.name(), new FailedUpdate(digest, startTimeout, e));
                 throw e;
             }
         } else {
             try {
-                installer.install(file, PluginFiles.location(file.name()), startTimeout);
+                installer.install(file, PluginFiles.location(file.name()), startTimeout, cancelled);
             } catch (SkepException e) {
                 files.delete(file.name());
                 // Each further attempt would block another thread.
                 if (installer.isBlocked(file.name())) {
-                    failedUpdates.put(file.name(), new FailedUpdate(digest, startTimeout, e));
+                    recordFailure(file.name(), new FailedUpdate(digest, startTimeout, e));
                 }
                 throw e;
             }
         }
         files.markAsSwarmPlugin(file.name(), digest);
         failedUpdates.clear();
+    }
+
+    /** A cancelled version has not failed, so the swarm may request that version again. */
+    private void recordFailure(String name, FailedUpdate update) {
+        if (!update.reason().code().equals(BundleTasks.CANCELLED)) {
+            failedUpdates.put(name, update);
+        }
     }
 
     @Override

@@ -189,8 +189,9 @@ class LocalPluginsTest {
                         BundleFile.of("x", TestJar.of("x", "1").bytes()).stream());
 
         assertThatThrownBy(() -> plugins.uninstall("x")).hasMessage("x is part of Skep and cannot be uninstalled");
-        assertThatThrownBy(() -> plugins.stop("0")).hasMessageEndingWith("is the framework itself");
-        assertThatThrownBy(() -> plugins.stop("no.such")).hasMessage("no such bundle: no.such");
+        assertThatThrownBy(() -> plugins.stop("0", Plugins.START_TIMEOUT))
+                .hasMessageEndingWith("is the framework itself");
+        assertThatThrownBy(() -> plugins.stop("no.such", Plugins.START_TIMEOUT)).hasMessage("no such bundle: no.such");
     }
 
     @Test
@@ -204,12 +205,12 @@ class LocalPluginsTest {
                                 TestJar.of("needy", "1").importing("p.gone").bytes())
                                 .stream());
         install(TestJar.of("idle", "1"));
-        plugins.stop("idle").apply();
+        plugins.stop("idle", Plugins.START_TIMEOUT).apply();
 
         assertThat(plugins.diagnose(Optional.empty()))
                 .contains("needy is not resolved: no bundle provides package p.gone", "idle is stopped");
         assertThat(plugins.diagnose(Optional.of("idle"))).containsExactly("idle is stopped");
-        plugins.start("idle").apply();
+        plugins.start("idle", Plugins.START_TIMEOUT).apply();
         assertThat(plugins.diagnose(Optional.of("idle"))).isEmpty();
     }
 

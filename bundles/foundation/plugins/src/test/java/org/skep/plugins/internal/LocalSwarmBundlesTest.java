@@ -148,7 +148,7 @@ class LocalSwarmBundlesTest {
         assertThatThrownBy(() -> plugins.update("a", "a.jar", jar("2.0.0"), Plugins.START_TIMEOUT))
                 .hasMessageContaining("a is a swarm plug-in");
 
-        plugins.stop("a").apply();
+        plugins.stop("a", Plugins.START_TIMEOUT).apply();
         assertThat(bundles.present()).isEqualTo(Map.of("a", new State("one", "a is stopped")));
     }
 

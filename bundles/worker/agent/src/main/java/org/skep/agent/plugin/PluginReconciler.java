@@ -25,6 +25,9 @@ public final class PluginReconciler {
 
     private final RetryingReconciler<List<SwarmPlugin>, List<HostPlugin>> reconciler;
 
+    /** A running attempt reads this set, so that a blocked start does not delay its replacement. */
+    private volatile Set<String> desiredDigests = Set.of();
+
     public PluginReconciler(Loop loop, ExecutorService blockingExecutor) {
         reconciler = new RetryingReconciler<>(loop, blockingExecutor, List.of(), statuses -> statuses.stream()
                 .allMatch(plugin -> plugin.getProblem().isEmpty()));
@@ -36,17 +39,18 @@ public final class PluginReconciler {
     }
 
     public void setBundles(Optional<SwarmBundles> bundles) {
-        reconciler.setStep(bundles.map(present -> (desired, session) -> new PluginSync(present, session).run(desired)));
+        reconciler.setStep(bundles.map(present -> (desired, session) ->
+                new PluginSync(present, session, digest -> desiredDigests.contains(digest)).run(desired)));
     }
 
     /** @param onStateChange called when {@link #state} changes */
     public void setDesired(List<SwarmPlugin> plugins, WorkerSession session, Runnable onStateChange) {
+        desiredDigests =
+                plugins.stream().map(plugin -> plugin.getFile().getDigest()).collect(Collectors.toSet());
         reconciler.setDesired(plugins, session, onStateChange);
         // A version that is being replaced must not count as running, because its update may be cancelled.
-        Set<String> digests =
-                plugins.stream().map(plugin -> plugin.getFile().getDigest()).collect(Collectors.toSet());
         reconciler.setInterimStatus(state().stream()
-                .map(status -> digests.contains(status.getDigest())
+                .map(status -> desiredDigests.contains(status.getDigest())
                         ? status
                         : status.toBuilder().clearDigest().build())
                 .toList());

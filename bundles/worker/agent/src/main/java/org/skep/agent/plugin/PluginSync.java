@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.skep.agent.support.ArtifactFetcher;
 import org.skep.api.SkepException;
@@ -16,8 +17,12 @@ import org.skep.rpc.Download;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One pass that installs, updates and removes plug-ins on this node to match the swarm's list. */
-record PluginSync(SwarmBundles bundles, WorkerSession session) {
+/**
+ * One pass that installs, updates and removes plug-ins on this node to match the swarm's list.
+ *
+ * @param isDesired whether the swarm's newest list has the jar with this digest
+ */
+record PluginSync(SwarmBundles bundles, WorkerSession session, Predicate<String> isDesired) {
 
     private static final Logger LOG = LoggerFactory.getLogger(PluginSync.class);
 
@@ -79,7 +84,10 @@ record PluginSync(SwarmBundles bundles, WorkerSession session) {
             if (installed == null || !installed.digest().equals(digest)) {
                 // Download the jar from the manager, and install it.
                 bundles.bring(
-                        digest, new Download(plugin.getFile(), new ArtifactFetcher(session)).content(), startTimeout);
+                        digest,
+                        new Download(plugin.getFile(), new ArtifactFetcher(session)).content(),
+                        startTimeout,
+                        () -> !isDesired.test(digest));
                 LOG.info("Installed plug-in {} {} from the swarm", plugin.getBundle(), plugin.getVersion());
                 installed = bundles.present().get(plugin.getBundle());
             }
