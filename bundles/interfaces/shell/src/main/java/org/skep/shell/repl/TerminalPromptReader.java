@@ -20,6 +20,7 @@ import org.jline.reader.impl.DefaultParser;
 import org.jline.terminal.Attributes;
 import org.jline.terminal.Attributes.LocalFlag;
 import org.jline.terminal.Terminal;
+import org.jline.utils.NonBlockingReader;
 import org.skep.api.SkepException;
 import org.skep.shell.session.PromptReader;
 
@@ -27,6 +28,7 @@ import org.skep.shell.session.PromptReader;
 public record TerminalPromptReader(Terminal terminal) implements PromptReader {
 
     private static final char NO_ECHO = 0;
+    private static final char CTRL_D = 4;
     private static final int MAX_INPUT_LENGTH = 8 << 20;
 
     /** A line that follows within this time is part of a pasted block, if the terminal does not mark pastes. */
@@ -52,10 +54,10 @@ public record TerminalPromptReader(Terminal terminal) implements PromptReader {
     private String readHiddenBlock(LineReader reader) {
         reader.setOpt(LineReader.Option.BRACKETED_PASTE);
         StringBuilder text = new StringBuilder();
-        append(text, readLine(reader, "Type or paste the value, and press Enter: ", NO_ECHO));
-        boolean more = true;
-        while (more && hasPendingInput()) {
-            more = append(text, readLine(reader, "", NO_ECHO));
+        String line = readLine(reader, "Type or paste the value, and press Enter: ", NO_ECHO);
+        while (line != null) {
+            append(text, line);
+            line = readPastedLine(reader);
         }
         List<String> lines = text.toString().lines().collect(Collectors.toCollection(ArrayList::new));
         while (!lines.isEmpty() && lines.get(lines.size() - 1).isEmpty()) {
@@ -69,12 +71,22 @@ public record TerminalPromptReader(Terminal terminal) implements PromptReader {
         return String.join("\n", lines) + "\n";
     }
 
-    private boolean hasPendingInput() {
+    /** Returns null at the end of the paste. If the connection ends first, the value may be incomplete, so the input fails. */
+    private String readPastedLine(LineReader reader) {
+        int next;
         try {
-            return terminal.reader().peek(PASTE_GAP_MILLIS) >= 0;
+            next = terminal.reader().peek(PASTE_GAP_MILLIS);
         } catch (IOException e) {
             throw new UserInterruptException("");
         }
+        if (next == NonBlockingReader.READ_EXPIRED) {
+            return null;
+        }
+        String line = next == NonBlockingReader.EOF ? null : readLine(reader, "", NO_ECHO);
+        if (line == null && next != CTRL_D) {
+            throw new UserInterruptException("");
+        }
+        return line;
     }
 
     private String readUntilEnd(LineReader reader) {
@@ -108,11 +120,10 @@ public record TerminalPromptReader(Terminal terminal) implements PromptReader {
     }
 
     /** Discards the lines beyond the limit. They are still read, so that they do not run as commands. */
-    private static boolean append(StringBuilder text, String line) {
-        if (line != null && text.length() <= MAX_INPUT_LENGTH) {
+    private static void append(StringBuilder text, String line) {
+        if (text.length() <= MAX_INPUT_LENGTH) {
             text.append(line).append('\n');
         }
-        return line != null;
     }
 
     private static String readLine(LineReader reader, String question, Character mask) {
