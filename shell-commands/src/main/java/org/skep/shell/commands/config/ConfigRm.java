@@ -47,6 +47,6 @@ public final class ConfigRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        return ContentType.configs(control).remove(references, ifExists);
+        return ContentType.configs(control).remove(references, ifExists, session);
     }
 }

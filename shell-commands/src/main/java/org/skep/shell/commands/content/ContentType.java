@@ -91,10 +91,11 @@ public record ContentType<T, S>(
         }
     }
 
-    public Outcome remove(List<String> references, IfExistsOption ifExists) {
-        return Outcome.each(ifExists.select(references, lookup()::exists), reference -> {
-            contents.remove(reference);
-            return Outcome.text(reference);
-        });
+    public Outcome remove(List<String> references, IfExistsOption ifExists, Session session) {
+        return Outcome.each(
+                ifExists.select(references, reference -> lookup().exists(reference, session)), reference -> {
+                    contents.remove(reference);
+                    return Outcome.text(reference);
+                });
     }
 }

@@ -61,7 +61,8 @@ public final class NetworkRm implements ShellCommand {
         ObjectLookup<Network> lookup = new ObjectLookup<>(control.networks()::get, Names::of);
         return new ObjectRemover(force)
                 .removeEach(
-                        confirmIngressRemoval(ifExists.select(references, lookup::exists), session),
+                        confirmIngressRemoval(
+                                ifExists.select(references, reference -> lookup.exists(reference, session)), session),
                         control.networks()::remove);
     }
 

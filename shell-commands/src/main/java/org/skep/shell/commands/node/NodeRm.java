@@ -16,6 +16,7 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Names;
+import org.skep.protocol.Node;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
@@ -73,7 +74,7 @@ public final class NodeRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        List<String> selected = ifExists.select(nodes, this::exists);
+        List<String> selected = ifExists.select(nodes, reference -> exists(reference, session));
         if (wipe && !selected.isEmpty()) {
             return features.call(
                     NodeUninstaller.class,
@@ -89,12 +90,19 @@ public final class NodeRm implements ShellCommand {
     }
 
     /** Unlike {@link ObjectLookup}, finds a host name that several nodes share, so that the removal reports it. */
-    private boolean exists(String reference) {
-        return reference.equals("self")
-                || control.nodes().list().stream()
-                        .anyMatch(node -> node.getDescription().getHostname().equals(reference)
-                                || (reference.length() >= ObjectLookup.MIN_ID_LENGTH
-                                        && node.getId().startsWith(reference)));
+    private boolean exists(String reference, Session session) {
+        List<Node> all = control.nodes().list();
+        if (reference.equals("self")
+                || all.stream()
+                        .anyMatch(node -> node.getDescription().getHostname().equals(reference))) {
+            return true;
+        }
+        boolean isId = all.stream().anyMatch(node -> node.getId().startsWith(reference));
+        if (isId && reference.length() < ObjectLookup.MIN_ID_LENGTH) {
+            ObjectLookup.warnAboutShortId(reference, session);
+            return false;
+        }
+        return isId;
     }
 
     private String wipeWarning(List<String> selected) {

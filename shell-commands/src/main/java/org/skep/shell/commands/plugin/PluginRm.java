@@ -59,8 +59,8 @@ public final class PluginRm implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         List<Node> nodes = control.nodes().list();
-        List<String> selected = ifExists.select(
-                references, new ObjectLookup<SwarmPlugin>(control.plugins()::get, SwarmPlugin::getName)::exists);
+        ObjectLookup<SwarmPlugin> lookup = new ObjectLookup<>(control.plugins()::get, SwarmPlugin::getName);
+        List<String> selected = ifExists.select(references, reference -> lookup.exists(reference, session));
         List<String> warnings = selected.stream()
                 .flatMap(reference -> find(reference).stream())
                 .flatMap(plugin -> new DriverUsers(control).describe(DriverUsers.reported(plugin, nodes)).stream())

@@ -47,6 +47,6 @@ public final class SecretRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        return ContentType.secrets(control).remove(references, ifExists);
+        return ContentType.secrets(control).remove(references, ifExists, session);
     }
 }

@@ -50,7 +50,7 @@ public final class ServiceRm implements ShellCommand {
     @Override
     public Outcome run(Session session) {
         ObjectLookup<Service> lookup = new ObjectLookup<>(control.services()::get, Names::of);
-        return Outcome.each(ifExists.select(services, lookup::exists), service -> {
+        return Outcome.each(ifExists.select(services, reference -> lookup.exists(reference, session)), service -> {
             control.services().remove(service);
             return Outcome.text(service);
         });

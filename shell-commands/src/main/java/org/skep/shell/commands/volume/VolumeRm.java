@@ -22,6 +22,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.shell.commands.Confirmation;
+import org.skep.shell.commands.ObjectLookup;
 import org.skep.shell.commands.ObjectRemover;
 import org.skep.shell.commands.completion.VolumeNames;
 import picocli.CommandLine.Command;
@@ -65,8 +66,8 @@ public final class VolumeRm implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        List<String> selected =
-                ifExists.select(references, reference -> find(reference).isPresent());
+        ObjectLookup<Volume> lookup = new ObjectLookup<>(control.volumes()::get, Names::of);
+        List<String> selected = ifExists.select(references, reference -> lookup.exists(reference, session));
         // Only the prompt names the engines' own volumes, so --force keeps them.
         List<Volume> listed = force
                 ? List.of()
