@@ -32,6 +32,9 @@ record OverviewScreen(
     private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,18}Z");
     private static final int MIN_CELL_WIDTH = 12;
     private static final int COLUMN_GAP = 2;
+    private static final String INDENT = "  ";
+
+    private static final List<String> PROBLEM_HEADERS = List.of("PROBLEMS");
 
     private record Table(List<String> headers, List<List<String>> rows) {}
 
@@ -98,7 +101,7 @@ record OverviewScreen(
                 .filter(section -> !section.error().isEmpty())
                 .map(section -> "Cannot read " + section.title() + ": " + section.error());
         return new Table(
-                List.of("PROBLEMS"),
+                PROBLEM_HEADERS,
                 Stream.concat(ofSwarm, ofSections).map(List::of).toList());
     }
 
@@ -178,14 +181,17 @@ record OverviewScreen(
     private int[] shareRows(List<Table> tables, int headingLines) {
         int[] shown = new int[tables.size()];
         Arrays.fill(shown, 1);
-        int free =
-                screen.map(Screen::height).orElse(Integer.MAX_VALUE) - RESERVED_LINES - headingLines - 3 * shown.length;
+        int free = screen.map(Screen::height).orElse(Integer.MAX_VALUE)
+                - RESERVED_LINES
+                - headingLines
+                - 2 * shown.length
+                - tables.stream().mapToInt(table -> lines(table, 0).size()).sum();
         for (int before = Integer.MAX_VALUE; free < before; ) {
             before = free;
             for (int i = 0; i < shown.length && free > 0; i++) {
-                if (shown[i] < tables.get(i).rows().size()) {
-                    shown[i]++;
-                    free--;
+                Table table = tables.get(i);
+                if (shown[i] < table.rows().size() && lines(table, shown[i]).size() <= free) {
+                    free -= lines(table, shown[i]++).size();
                 }
             }
         }
@@ -194,7 +200,10 @@ record OverviewScreen(
 
     /** The first header counts the rows that are omitted, so that the count needs no line. */
     private Outcome outcome(Table table, int shown) {
-        List<List<String>> rows = table.rows().subList(0, shown);
+        List<List<String>> rows = IntStream.range(0, shown)
+                .boxed()
+                .flatMap(row -> lines(table, row).stream())
+                .toList();
         List<String> headers = new ArrayList<>(table.headers());
         if (shown < table.rows().size()) {
             headers.set(0, headers.get(0) + " (" + shown + " of " + table.rows().size() + ")");
@@ -231,6 +240,20 @@ record OverviewScreen(
             }
         }
         return Arrays.copyOf(widths, Math.max(1, count));
+    }
+
+    /** Returns the lines of a row. A problem is wrapped instead of shortened, because its cause is at its end. */
+    private List<List<String>> lines(Table table, int index) {
+        List<String> row = table.rows().get(index);
+        if (!table.headers().equals(PROBLEM_HEADERS) || screen.isEmpty()) {
+            return List.of(row);
+        }
+        int width = Math.max(MIN_CELL_WIDTH, screen.get().width() - INDENT.length());
+        return Pattern.compile("\\S.{0," + (width - 1) + "}(?=\\s|$)|\\S{" + width + "}")
+                .matcher(row.get(0))
+                .results()
+                .map(line -> List.of((line.start() == 0 ? "" : INDENT) + line.group()))
+                .toList();
     }
 
     private static String shorten(String text, int width) {

@@ -82,4 +82,14 @@ class OverviewScreenTest {
                 .startsWith("The swarm has 1 problem.")
                 .contains("Cannot read Routes: timed out");
     }
+
+    @Test
+    void longProblemIsWrapped() {
+        String error = "no answer ".repeat(20) + "from host1";
+
+        List<String> lines = render(new SectionJson.Section("Routes", "", DashboardSection.Content.EMPTY, error));
+
+        assertThat(lines).hasSize(21).allMatch(line -> line.length() <= 80);
+        assertThat(String.join("\n", lines).replace("\n  ", " ")).contains("has 1 problem", error);
+    }
 }

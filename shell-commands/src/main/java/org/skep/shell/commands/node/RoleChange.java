@@ -11,6 +11,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
+import org.skep.api.command.TimeoutConverter;
 import org.skep.control.Control;
 import org.skep.control.ManagerSummary;
 import org.skep.protocol.Names;
@@ -34,7 +35,7 @@ public final class RoleChange {
             names = "--timeout",
             paramLabel = "DURATION",
             description = "Fail if a node lacks the new role after this time (default: wait up to 1m, and do not fail)",
-            converter = NodeDrain.TimeoutConverter.class)
+            converter = TimeoutConverter.class)
     private Duration timeout;
 
     @Mixin
@@ -157,7 +158,9 @@ public final class RoleChange {
         return new Progress(
                 !isInProgress(node),
                 node.getStatus().getState() == NodeStatus.State.DOWN,
-                message.isEmpty() ? "" : "the node " + message);
+                // The step of the role change, such as "is waiting ...", may follow a message about the node's
+                // heartbeats.
+                message.replaceFirst("(^|; )(?=(is|must|cannot) )", "$1the node "));
     }
 
     private static String faultTolerance(Control control) {

@@ -411,4 +411,15 @@ class NodeCommandsTest {
                 .doesNotContain("web.1")
                 .endsWith("Error: no such node: nope");
     }
+
+    @Test
+    void progressQuotesAStatusMessageThatIsNotAboutTheRoleChange() {
+        control.roleChangeBlocker = "heartbeat failure; is waiting for the leader to promote it";
+        Node.Builder node = control.nodes.get(2).toBuilder();
+        node.getStatusBuilder().setState(NodeStatus.State.DOWN);
+        control.nodes.set(2, node.build());
+
+        assertThat(CommandRunner.print(CommandRunner.run(new NodePromote(control), session, "host2")))
+                .contains("yet; heartbeat failure; the node is waiting for the leader to promote it.");
+    }
 }
