@@ -2,7 +2,6 @@ package org.skep.shell.line;
 
 import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.api.text.Secrecy;
@@ -15,8 +14,6 @@ public final class InlineInput {
     private static final Pattern UNPARSED_VALUE = Pattern.compile(
             "^(?:echo )?+(?<piped>[^\n]*?) ?(?<!\\|)\\| *+(?:(?:sudo|docker|skep) ++)*+secret |<<< *+(?<string>[^\n]*)",
             Pattern.MULTILINE);
-
-    private static final Pattern INPUT_ARGUMENT = Pattern.compile("-|.*=-|--password-stdin");
 
     private InlineInput() {}
 
@@ -36,35 +33,8 @@ public final class InlineInput {
             String group = value.group("piped") != null ? "piped" : "string";
             hidden.set(value.start(group), value.end(group));
         }
-        findPastedValue(text).ifPresent(start -> hidden.set(start, text.length()));
+        TerminalInput.findPastedValue(text).ifPresent(start -> hidden.set(start, text.length()));
         return replace(text, hidden);
-    }
-
-    /** Whether more lines follow a command that would read the terminal. */
-    public static boolean hasPastedValue(String text) {
-        return findPastedValue(text).isPresent();
-    }
-
-    /** Whether a command of the line would read the terminal. */
-    public static boolean readsTerminal(String text) {
-        return ShellLine.parseLenient(text).pipelines().stream().anyMatch(InlineInput::readsTerminal);
-    }
-
-    private static boolean readsTerminal(Pipeline pipeline) {
-        List<ShellWord> words = Pipeline.command(pipeline.stages().get(0));
-        return pipeline.input().isEmpty()
-                && !words.isEmpty()
-                && !words.get(0).text().equals("echo")
-                && words.stream()
-                        .anyMatch(word -> INPUT_ARGUMENT.matcher(word.text()).matches());
-    }
-
-    private static Optional<Integer> findPastedValue(String text) {
-        return ShellLine.parseLenient(text).pipelines().stream()
-                .filter(InlineInput::readsTerminal)
-                .findFirst()
-                .map(pipeline -> text.indexOf('\n', pipeline.end()) + 1)
-                .filter(start -> start > 0 && !text.substring(start).isBlank());
     }
 
     private static BitSet findParsed(String text) {

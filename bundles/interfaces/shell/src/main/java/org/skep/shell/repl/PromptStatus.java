@@ -17,7 +17,7 @@ import org.skep.shell.session.ShellSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Prints the banner, and shows the warnings of all {@link StatusSource} services in the terminal's last line. */
+/** Prints the banner, and shows the warnings of all {@link StatusSource} services in a status line below the prompt. */
 final class PromptStatus implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PromptStatus.class);

@@ -21,7 +21,7 @@ import org.jline.widget.AutosuggestionWidgets;
 import org.skep.api.command.StatusSource;
 import org.skep.api.command.StillRunning;
 import org.skep.shell.command.CommandCompleter;
-import org.skep.shell.line.InlineInput;
+import org.skep.shell.line.TerminalInput;
 import org.skep.shell.run.Shell;
 import org.skep.shell.session.ShellSession;
 import org.slf4j.Logger;
@@ -149,7 +149,7 @@ public final class Repl {
                     session.err()
                             .print("Error: the line is too long to type (at most " + MAX_TYPED_LENGTH
                                     + " characters; put longer ones in a file)\n");
-                } else if (InlineInput.hasPastedValue(line)) {
+                } else if (TerminalInput.hasPastedValue(line)) {
                     session.err()
                             .print("Error: nothing has run, because the lines after a command may be its input"
                                     + " (run the command first, and then paste the input)\n");
@@ -173,7 +173,7 @@ public final class Repl {
             thread.interrupt();
         });
         try {
-            if (runner.run(line) != 0 && InlineInput.readsTerminal(line)) {
+            if (runner.run(line) != 0 && TerminalInput.readsTerminal(line)) {
                 discardPendingInput();
             }
         } catch (InterruptedException e) {

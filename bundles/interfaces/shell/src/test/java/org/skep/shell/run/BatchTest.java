@@ -15,6 +15,7 @@ import org.skep.shell.TestSession;
 import org.skep.shell.TestSession.Result;
 import org.skep.shell.line.InlineInput;
 import org.skep.shell.line.ShellLine;
+import org.skep.shell.line.TerminalInput;
 
 /** Tests the variables, the here-documents and the check of batch files. */
 class BatchTest {
@@ -157,8 +158,8 @@ class BatchTest {
                         "login --password-stdin"))
                 .allSatisfy(command -> assertThat(InlineInput.maskSuspected(command + "\nhunter2\n"))
                         .isEqualTo(command + "\n***"))
-                .allMatch(command -> InlineInput.hasPastedValue(command + "\nhunter2"));
-        assertThat(InlineInput.hasPastedValue("echo a | secret create pw -\nnode ls"))
+                .allMatch(command -> TerminalInput.hasPastedValue(command + "\nhunter2"));
+        assertThat(TerminalInput.hasPastedValue("echo a | secret create pw -\nnode ls"))
                 .isFalse();
         assertThat(InlineInput.maskSuspected("node ls | awk")).isEqualTo("node ls | awk");
     }
