@@ -4,13 +4,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Validatable;
+import org.skep.template.Template;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Mixin for the {@code --format} flag of inspect commands. */
-public final class FormatOption {
+public final class FormatOption implements Validatable {
 
     @Option(
             names = {"-f", "--format"},
@@ -25,12 +27,11 @@ public final class FormatOption {
         return !format.isEmpty();
     }
 
-    /** Returns {@code pretty}, after checking that {@code --format} is not also set. */
-    public boolean usePretty(boolean pretty) {
+    /** Throws if both {@code --pretty} and {@code --format} are set. */
+    public void checkPretty(boolean pretty) {
         if (pretty && isSet()) {
             throw new ParameterException(command.commandLine(), "--format cannot be combined with --pretty");
         }
-        return pretty;
     }
 
     /** Prints a single object. As in Docker, its JSON is not wrapped in an array. */
@@ -42,5 +43,10 @@ public final class FormatOption {
     public Outcome print(List<String> references, Function<String, Map<String, Object>> lookup) {
         LookupResult<Map<String, Object>> found = LookupResult.of(references, lookup);
         return found.outcome(Outcome.objects(found.objects(), format));
+    }
+
+    @Override
+    public void validate() {
+        Template.parse(Template.unescape(format));
     }
 }

@@ -17,6 +17,7 @@ import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.api.command.StillRunning;
 import org.skep.api.command.TimeoutOption;
+import org.skep.api.command.Validatable;
 import org.skep.api.swarm.RunInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
 @Requires(Role.OPERATOR)
 @StackScoped
 @Command(name = "run", description = "Start a run of a scheduled or on-demand job now")
-public final class ServiceRun implements ShellCommand {
+public final class ServiceRun implements ShellCommand, Validatable {
 
     @Parameters(paramLabel = "SERVICE", description = "Service name or ID", completionCandidates = JobNames.class)
     private String service;
@@ -59,14 +60,23 @@ public final class ServiceRun implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
-        boolean waits = waitForEnd || Boolean.FALSE.equals(detach);
-        if (timeout.isSet() && !waits) {
+    public void validate() {
+
+        if (timeout.isSet() && !waits()) {
             throw SkepException.user("INVALID_ARGUMENT", "--timeout requires --wait", "add --wait");
         }
+    }
+
+    private boolean waits() {
+        return waitForEnd || Boolean.FALSE.equals(detach);
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+
         Started started = start(service, session.user());
         String message = started.name() + ": run " + started.number() + " started";
-        if (!waits) {
+        if (!waits()) {
             return Outcome.text(message);
         }
         session.err().println(message);

@@ -15,6 +15,7 @@ import org.skep.api.command.Column;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.swarm.RunInfo.State;
 import org.skep.testkit.TestService;
 import org.skep.testkit.TestSwarm;
@@ -43,7 +44,8 @@ class JobCommandsTest {
                         : CommandLine.defaultFactory().create(type);
             }
         };
-        new CommandLine(command, factory).parseArgs(arguments);
+        Validatable.validateAll(
+                new CommandLine(command, factory).parseArgs(arguments).commandSpec());
         Outcome outcome = command.run(SESSION);
         swarm.settle();
         return outcome;

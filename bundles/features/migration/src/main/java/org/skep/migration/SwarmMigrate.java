@@ -21,6 +21,8 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StillRunning;
+import org.skep.api.command.TimeoutOption;
+import org.skep.api.command.Validatable;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
@@ -32,6 +34,7 @@ import org.skep.protocol.NodeStatus;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.service.Requesters;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -47,7 +50,7 @@ import picocli.CommandLine.Spec;
             "Move a Docker swarm on the same hosts to Skep",
             "Run it on a manager of the Docker swarm. Volumes stay in place, and all services stop briefly."
         })
-public final class SwarmMigrate implements ShellCommand {
+public final class SwarmMigrate implements ShellCommand, Validatable {
     private static final int DEFAULT_PORT = 2477;
     private static final int MAX_PORT = 65_534;
     private static final Duration ENGINE_TIMEOUT = Duration.ofSeconds(60);
@@ -79,6 +82,9 @@ public final class SwarmMigrate implements ShellCommand {
 
     @Option(names = "--rollback", description = "Move the services back to swarm mode")
     private boolean rollback;
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
 
     private final Swarm swarm;
     private final Control control;
@@ -116,18 +122,22 @@ public final class SwarmMigrate implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (Stream.of(prepare, rollback, finish).filter(Boolean::booleanValue).count() > 1) {
             throw new ParameterException(command.commandLine(), "use only one of --prepare, --rollback and --finish");
         }
         if (port < 1 || port > MAX_PORT) {
             throw new ParameterException(command.commandLine(), "--port " + port + " is not from 1 to " + MAX_PORT);
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         Path lockFile = stateDir.get().resolve("migration.lock");
         try (FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             // Closing the channel releases the lock. Only this daemon uses the state directory.
             lock.lock();
-            return runExclusively(session);
+            return timeout.callOrAbort("the migration", "run the command again", () -> runExclusively(session));
         } catch (OverlappingFileLockException e) {
             throw SkepException.state(
                     "MIGRATION_CONFLICT",

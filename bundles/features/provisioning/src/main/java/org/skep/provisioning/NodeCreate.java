@@ -14,6 +14,8 @@ import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.TimeoutOption;
+import org.skep.api.command.Validatable;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
@@ -37,7 +39,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = "Install Skep on hosts over SSH and join them to the swarm; run it again to repair a host")
-public final class NodeCreate implements ShellCommand {
+public final class NodeCreate implements ShellCommand, Validatable {
 
     /** The values of {@code --runtime}. */
     enum TaskRuntime {
@@ -79,6 +81,9 @@ public final class NodeCreate implements ShellCommand {
     @Mixin
     private IfNotExistsOption ifNotExists = new IfNotExistsOption();
 
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
+
     private final Control control;
     private final NodeConfig nodeConfig;
 
@@ -86,6 +91,12 @@ public final class NodeCreate implements ShellCommand {
     public NodeCreate(@Reference Control control, @Reference NodeConfig nodeConfig) {
         this.control = control;
         this.nodeConfig = nodeConfig;
+    }
+
+    @Override
+    public void validate() {
+        HostSettings.parse(settings, hosts.size());
+        hosts.forEach(SshAddress::parse);
     }
 
     @Override
@@ -102,13 +113,16 @@ public final class NodeCreate implements ShellCommand {
         }
         String runtimeSetting = runtime == null ? "auto" : runtime.name().toLowerCase(Locale.ROOT);
         NodeProvisioner provisioner = NodeProvisioner.create(control, manager, runtimeSetting, install, hostSettings);
-        return new ParallelRunner(SshKeys.createConnector(ssh, nodeConfig.stateDir(), session))
-                .runAll(addresses, address -> address, (host, address) -> {
+        ParallelRunner runner = new ParallelRunner(SshKeys.createConnector(ssh, nodeConfig.stateDir(), session));
+        return timeout.callOrAbort(
+                "the hosts",
+                "run the command again to complete the installation",
+                () -> runner.runAll(addresses, address -> address, (host, address) -> {
                     String nodeId = provisioner.provision(
                             host, step -> showProgress(session, address.host() + ": " + step), warning -> session.err()
                                     .println("Warning: " + address.host() + ": " + warning));
                     return Outcome.text(address.host() + " is node " + nodeId);
-                });
+                }));
     }
 
     /** Scripts get only the results, the warnings and the errors. */

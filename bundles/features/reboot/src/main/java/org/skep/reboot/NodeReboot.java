@@ -15,6 +15,7 @@ import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
@@ -43,7 +44,7 @@ import picocli.CommandLine.Parameters;
             "Drain and reboot nodes, one at a time",
             "The leader continues if the command ends. Without NODE or --all, follows the last reboot."
         })
-public final class NodeReboot implements ShellCommand {
+public final class NodeReboot implements ShellCommand, Validatable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
@@ -104,7 +105,7 @@ public final class NodeReboot implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         boolean starts = all || !references.isEmpty();
         if (all && !references.isEmpty() || starts && abort) {
             throw SkepException.user("USAGE", "use only one of NODE, --all and --abort", "");
@@ -115,7 +116,11 @@ public final class NodeReboot implements ShellCommand {
         if (timeout.isNegative() || timeout.isZero()) {
             throw SkepException.user("USAGE", "--timeout must be positive", "");
         }
-        if (starts) {
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        if (all || !references.isEmpty()) {
             return start(session);
         }
         if (abort) {

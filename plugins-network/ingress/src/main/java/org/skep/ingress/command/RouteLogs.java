@@ -22,6 +22,7 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.swarm.NodeInfo;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.ServiceInfo;
@@ -46,7 +47,7 @@ import picocli.CommandLine.Parameters;
 @CommandName("route logs")
 @Requires(Role.VIEWER)
 @Command(name = "logs", description = "Show the requests of HTTP routes")
-public final class RouteLogs implements ShellCommand {
+public final class RouteLogs implements ShellCommand, Validatable {
 
     private static final int DEFAULT_TAIL = 100;
     private static final long POLL_MILLIS = 500;
@@ -100,7 +101,7 @@ public final class RouteLogs implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (!format.isEmpty() && !format.equals("json")) {
             throw invalid("--format", format, "json");
         }
@@ -108,6 +109,15 @@ public final class RouteLogs implements ShellCommand {
             throw SkepException.user(
                     "INVALID_ARGUMENT", "--until cannot be combined with --follow", "omit one of the flags");
         }
+        parseTime("--since", since, Instant.EPOCH);
+        parseTime("--until", until, Instant.MAX);
+        parseStatuses();
+        parseTail();
+        Search.of(grep);
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         LogFilter filter = new LogFilter(
                 RouteTargets.normalize(target), parseTime("--since", since, Instant.EPOCH), parseStatuses());
         Instant end = parseTime("--until", until, Instant.MAX);

@@ -17,6 +17,7 @@ import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.Validatable;
 import org.skep.api.monitor.Unit;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Mixin;
 @Requires(Role.VIEWER)
 @StackScoped
 @Command(name = "ls", description = "List HTTP routes, with their traffic of the last minute")
-public final class RouteLs implements ShellCommand {
+public final class RouteLs implements ShellCommand, Validatable {
 
     @Mixin
     private ListOptions options = new ListOptions();
@@ -57,6 +58,11 @@ public final class RouteLs implements ShellCommand {
     }
 
     @Override
+    public void validate() {
+        filter.check(columns(route -> null));
+    }
+
+    @Override
     public Outcome run(Session session) throws InterruptedException {
         SwarmView view = swarm.view();
         NodeProblem.describeAll(view).forEach(line -> session.err().println("Warning: " + line));
@@ -65,7 +71,25 @@ public final class RouteLs implements ShellCommand {
         SwarmTraffic traffic = collect(view);
         traffic.errors().forEach(error -> session.err().println("Warning: requests are not counted: " + error));
         Function<RouteStatus, SwarmTraffic.Sum> sum = route -> traffic.of(List.of(route.address()));
-        List<Column<RouteStatus>> columns = List.of(
+        List<Column<RouteStatus>> columns = columns(sum);
+        List<RouteStatus> routes = RouteStatus.all(view, probe).stream()
+                .filter(route -> !view.scope().isLimited()
+                        || view.service(route.service()).isPresent())
+                .toList();
+        return Outcome.table(columns, filter.apply(columns, routes), options);
+    }
+
+    /** The list also works if the leader is of an older version. */
+    private SwarmTraffic collect(SwarmView view) throws InterruptedException {
+        try {
+            return SwarmTraffic.collect(queries, view, TrafficHistory.WINDOW);
+        } catch (SkepException e) {
+            return new SwarmTraffic(List.of(), List.of(e.getMessage()));
+        }
+    }
+
+    private static List<Column<RouteStatus>> columns(Function<RouteStatus, SwarmTraffic.Sum> sum) {
+        return List.of(
                 Column.of("ROUTE", "Route", RouteStatus::address),
                 Column.of("SERVICE", "Service", RouteStatus::service),
                 Column.of("TARGET", "Target", RouteStatus::target),
@@ -83,19 +107,5 @@ public final class RouteLs implements ShellCommand {
                         "P95",
                         route -> Unit.SECONDS.format(sum.apply(route).counts().p95Seconds())),
                 Column.of("STATUS", "Status", RouteStatus::status));
-        List<RouteStatus> routes = RouteStatus.all(view, probe).stream()
-                .filter(route -> !view.scope().isLimited()
-                        || view.service(route.service()).isPresent())
-                .toList();
-        return Outcome.table(columns, filter.apply(columns, routes), options);
-    }
-
-    /** The list also works if the leader is of an older version. */
-    private SwarmTraffic collect(SwarmView view) throws InterruptedException {
-        try {
-            return SwarmTraffic.collect(queries, view, TrafficHistory.WINDOW);
-        } catch (SkepException e) {
-            return new SwarmTraffic(List.of(), List.of(e.getMessage()));
-        }
     }
 }

@@ -13,6 +13,7 @@ import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.Validatable;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.ingress.route.LimitedRoutes;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Requires(Role.OPERATOR)
 @StackScoped
 @Command(name = "maintenance", description = "Respond with a maintenance page instead of using the tasks")
-public final class RouteMaintenance implements ShellCommand {
+public final class RouteMaintenance implements ShellCommand, Validatable {
 
     private static final int MAX_MESSAGE_LENGTH = 500;
 
@@ -52,13 +53,17 @@ public final class RouteMaintenance implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (message.isBlank() || message.length() > MAX_MESSAGE_LENGTH) {
             throw SkepException.user(
                     "INVALID_ARGUMENT",
                     "invalid --message: the text has " + message.strip().length() + " characters",
                     "use 1 to " + MAX_MESSAGE_LENGTH + " characters");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         String target = RouteTargets.normalize(argument);
         swarm.update(tx -> change(tx, target));
         return Outcome.text(target + ": the maintenance page is " + (off ? "off" : "on"));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.command.Validatable;
 import org.skep.api.monitor.History;
 import org.skep.api.monitor.Series;
 import org.skep.api.monitor.SeriesKey;
@@ -416,7 +417,8 @@ class RoutesTest {
                         : CommandLine.defaultFactory().create(type);
             }
         };
-        new CommandLine(command, factory).parseArgs(arguments);
+        Validatable.validateAll(
+                new CommandLine(command, factory).parseArgs(arguments).commandSpec());
         command.run(null);
         swarm.settle();
     }

@@ -11,6 +11,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Parameters;
 @Needs(Permission.READ)
 @StackScoped
 @Command(name = "inspect", description = "Display detailed information on one or more configs")
-public final class ConfigInspect implements ShellCommand {
+public final class ConfigInspect implements ShellCommand, Validatable {
 
     @Parameters(
             arity = "1..*",
@@ -54,8 +55,13 @@ public final class ConfigInspect implements ShellCommand {
     }
 
     @Override
+    public void validate() {
+        format.checkPretty(pretty);
+    }
+
+    @Override
     public Outcome run(Session session) {
-        return format.usePretty(pretty)
+        return pretty
                 ? Outcome.each(references, reference -> print(control.configs().get(reference)))
                 : format.print(
                         references,

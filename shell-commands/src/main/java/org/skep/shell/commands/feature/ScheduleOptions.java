@@ -1,13 +1,16 @@
 package org.skep.shell.commands.feature;
 
 import java.util.Optional;
+import org.skep.api.SkepException;
 import org.skep.api.command.DetachOption;
 import org.skep.api.command.TimeoutOption;
+import org.skep.api.command.Validatable;
+import org.skep.control.schedule.CronSchedule;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The flags of an operation on a backup target that runs now. The hidden flags are the earlier forms of {@code backup schedule} and {@code backup unschedule}. */
-public final class ScheduleOptions {
+public final class ScheduleOptions implements Validatable {
 
     @Option(names = "--schedule", paramLabel = "CRON", hidden = true)
     private Optional<String> schedule = Optional.empty();
@@ -46,5 +49,16 @@ public final class ScheduleOptions {
 
     public boolean isSet() {
         return schedule.isPresent() || timezone.isPresent() || noSchedule || detach.isSet() || timeout.isSet();
+    }
+
+    @Override
+    public void validate() {
+        if (noSchedule) {
+            return;
+        }
+        if (timezone.isPresent() && schedule.isEmpty()) {
+            throw SkepException.user("INVALID_ARGUMENT", "--schedule-timezone requires --schedule", "");
+        }
+        schedule.ifPresent(cron -> CronSchedule.parse(cron, timezone.orElse("")));
     }
 }

@@ -3,9 +3,11 @@ package org.skep.shell.commands.field;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.skep.api.swarm.ServiceOption;
+import org.skep.control.schedule.CronSchedule;
 import org.skep.protocol.RestartPolicy.RestartCondition;
 import org.skep.shell.commands.value.ValueErrors;
 import org.slf4j.Logger;
@@ -19,6 +21,9 @@ public final class PluginFlags {
 
     /** The shell adds this flag after the command has declared its own flags. */
     private static final String HELP = "--help";
+
+    /** Built-in flags that are newer than the plug-in API. An option of a plug-in replaces such a flag. */
+    private static final Set<String> REPLACEABLE = Set.of("--timeout", "--wait", "--if-not-exists");
 
     private final List<ServiceOption> options;
     private final ServiceOperation operation;
@@ -38,6 +43,13 @@ public final class PluginFlags {
     /** Adds the flags to a command that already has its built-in flags. */
     public void declare(CommandSpec command, FlagCandidates completions) {
         declared.clear();
+        options.stream()
+                .flatMap(option -> flags(option).stream())
+                .map(ServiceFlag::name)
+                .filter(REPLACEABLE::contains)
+                .map(command.optionsMap()::get)
+                .filter(Objects::nonNull)
+                .forEach(command::remove);
         for (ServiceOption option : options) {
             List<ServiceFlag> flags = flags(option);
             if (flags.stream().anyMatch(flag -> isTaken(flag.name(), command))) {
@@ -64,6 +76,18 @@ public final class PluginFlags {
                 .flatMap(option -> parsed.<Object>value(option.flag()).stream())
                 .anyMatch(value ->
                         !Boolean.FALSE.equals(value) && !value.toString().isBlank());
+    }
+
+    /** Finds an invalid schedule without the leader, which validates all options when it stores the service. */
+    public void checkSchedule(ParsedFlags parsed) {
+        String schedule = text(parsed, "--schedule");
+        if (!schedule.isEmpty()) {
+            CronSchedule.parse(schedule, text(parsed, "--schedule-timezone"));
+        }
+    }
+
+    private static String text(ParsedFlags parsed, String flag) {
+        return parsed.value(flag).orElse("") instanceof String value ? value.strip() : "";
     }
 
     /** Applies the built-in flags and then the plug-ins' flags, so that an option takes precedence over a label. */

@@ -17,6 +17,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Mixin;
 @CommandName({"image ls", "image list"})
 @Needs(Permission.READ)
 @Command(name = "ls", description = "List the images that the swarm stores")
-public final class ImageLs implements ShellCommand {
+public final class ImageLs implements ShellCommand, Validatable {
 
     /** The length of {@code sha256:} and 12 digits. */
     private static final int SHORT_DIGEST_LENGTH = 19;
@@ -62,25 +63,18 @@ public final class ImageLs implements ShellCommand {
     }
 
     @Override
+    public void validate() {
+        filter.check(columns(Map.of(), /* copies= */ null, clock.instant()));
+    }
+
+    @Override
     public Outcome run(Session session) throws InterruptedException {
         List<StoredImage> stored = images.list();
         SwarmImages.Copies copies = images.countCopies();
         Map<SwarmImageName, String> sources =
                 builds.isEmpty() ? Map.of() : builds.get(0).sources();
         Instant now = clock.instant();
-        List<Column<StoredImage>> columns = List.of(
-                Column.hidden("IMAGE", "Image", ImageLs::name),
-                Column.of("IMAGE", "", image -> displayName(image, source(image, sources))),
-                Column.hidden("SOURCE", "Source", image -> source(image, sources)),
-                Column.of("DIGEST", "Digest", this::digest),
-                Column.of("PLATFORMS", "Platforms", image -> String.join(",", image.platforms())),
-                Column.of("SIZE", "Size", image -> ByteSize.print(image.bytes())),
-                Column.of("COPIES", "Copies", image -> copies(image, copies)),
-                Column.of(
-                        "PUSHED",
-                        "PushedAt",
-                        image -> HumanDurations.format(Duration.between(image.pushedAt(), now)) + " ago"),
-                Column.of("USED BY", "UsedBy", ImageLs::users));
+        List<Column<StoredImage>> columns = columns(sources, copies, now);
         return Outcome.table(columns, filter.apply(columns, stored), options);
     }
 
@@ -117,5 +111,22 @@ public final class ImageLs implements ShellCommand {
 
     private static String users(StoredImage image) {
         return image.services().isEmpty() && image.inHistory() ? "(history)" : String.join(",", image.services());
+    }
+
+    private List<Column<StoredImage>> columns(
+            Map<SwarmImageName, String> sources, SwarmImages.Copies copies, Instant now) {
+        return List.of(
+                Column.hidden("IMAGE", "Image", ImageLs::name),
+                Column.of("IMAGE", "", image -> displayName(image, source(image, sources))),
+                Column.hidden("SOURCE", "Source", image -> source(image, sources)),
+                Column.of("DIGEST", "Digest", this::digest),
+                Column.of("PLATFORMS", "Platforms", image -> String.join(",", image.platforms())),
+                Column.of("SIZE", "Size", image -> ByteSize.print(image.bytes())),
+                Column.of("COPIES", "Copies", image -> copies(image, copies)),
+                Column.of(
+                        "PUSHED",
+                        "PushedAt",
+                        image -> HumanDurations.format(Duration.between(image.pushedAt(), now)) + " ago"),
+                Column.of("USED BY", "UsedBy", ImageLs::users));
     }
 }

@@ -21,6 +21,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.Events;
 import org.skep.control.access.Needs;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Option;
 @Needs(Permission.READ)
 @StackScoped
 @Command(name = "events", description = "Get real time events from the swarm")
-public final class SwarmEvents implements ShellCommand {
+public final class SwarmEvents implements ShellCommand, Validatable {
 
     /** All events have this scope. Events that are local to a host come from its Docker Engine. */
     private static final String SCOPE = "swarm";
@@ -111,6 +112,11 @@ public final class SwarmEvents implements ShellCommand {
                 ? event.id().startsWith(object)
                         || object.equals(event.attributes().get("name"))
                 : object.equals(event.attributes().get(type));
+    }
+
+    @Override
+    public void validate() {
+        templateFormatter();
     }
 
     @Override

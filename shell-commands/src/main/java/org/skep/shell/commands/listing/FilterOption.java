@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.skep.api.SkepException;
+import org.skep.api.command.Validatable;
 import org.skep.shell.model.OptionValues;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -12,7 +13,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Mixin for the {@code --filter KEY=VALUE} flag of list commands. */
-public final class FilterOption implements OptionValues {
+public final class FilterOption implements OptionValues, Validatable {
 
     @Option(
             names = {"-f", "--filter"},
@@ -23,11 +24,11 @@ public final class FilterOption implements OptionValues {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
-    private final Supplier<FilterKeys<?>> completedKeys;
+    private final Supplier<FilterKeys<?>> knownKeys;
 
-    /** @param completedKeys the keys for tab completion */
-    public FilterOption(Supplier<FilterKeys<?>> completedKeys) {
-        this.completedKeys = completedKeys;
+    /** @param knownKeys the keys for validation and tab completion */
+    public FilterOption(Supplier<FilterKeys<?>> knownKeys) {
+        this.knownKeys = knownKeys;
     }
 
     /** For a command that declares its own filter flag, because the command uses {@code -f} for something else. */
@@ -39,7 +40,7 @@ public final class FilterOption implements OptionValues {
 
     @Override
     public List<String> valuesOf(String option) {
-        return option.equals("--filter") ? completedKeys.get().candidates() : List.of();
+        return option.equals("--filter") ? knownKeys.get().candidates() : List.of();
     }
 
     /** Whether a filter with this key is set. */
@@ -64,5 +65,10 @@ public final class FilterOption implements OptionValues {
         } catch (IllegalArgumentException | TypeConversionException | SkepException e) {
             throw new ParameterException(command.commandLine(), e.getMessage());
         }
+    }
+
+    @Override
+    public void validate() {
+        toPredicate(knownKeys.get());
     }
 }

@@ -15,6 +15,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.control.Control;
 import org.skep.control.NetworkDescriptions;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Spec;
 @CommandName("network connect")
 @Needs(Permission.MANAGE_NETWORKS)
 @Command(name = "connect", description = "Connect a container on this host to a network")
-public final class NetworkConnect implements ShellCommand {
+public final class NetworkConnect implements ShellCommand, Validatable {
 
     private static final String[] UNSUPPORTED_FLAGS = {"--driver-opt", "--gw-priority=0", "--link", "--link-local-ip"};
 
@@ -82,8 +83,12 @@ public final class NetworkConnect implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         UnsupportedFlags.reject(command, UNSUPPORTED_FLAGS);
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         Network network = control.networks().get(reference);
         if (network.getSpansSwarm() && !network.getSpec().getAttachable()) {
             throw SkepException.state(

@@ -14,6 +14,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.Validatable;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.control.Control;
@@ -46,7 +47,7 @@ import picocli.CommandLine.Spec;
 @Needs(Permission.MANAGE_NETWORKS)
 @StackScoped
 @Command(name = "create", description = "Create a network")
-public final class NetworkCreate implements ShellCommand {
+public final class NetworkCreate implements ShellCommand, Validatable {
 
     private static final String[] UNSUPPORTED_VALUE_FLAGS = {"--config-from", "--ipam-driver=default", "--ipam-opt"};
     private static final String[] UNSUPPORTED_BOOLEAN_FLAGS = {"--config-only=false", "--ipv4=true"};
@@ -131,13 +132,23 @@ public final class NetworkCreate implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         UnsupportedFlags.reject(command, UNSUPPORTED_VALUE_FLAGS);
         UnsupportedFlags.reject(command, UNSUPPORTED_BOOLEAN_FLAGS);
         if (!scope.equals("swarm") && (!scope.equals("local") || driver.equals(OVERLAY))) {
             throw usageError("'" + ValueErrors.printable(scope) + "' is not the scope of "
                     + ValueErrors.printable(driver) + " networks: omit --scope");
         }
+        if (subnets.isEmpty() && !(gateways.isEmpty() && ranges.isEmpty() && auxAddresses.isEmpty())) {
+            throw usageError("every --gateway, --ip-range and --aux-address needs a --subnet");
+        }
+        if (!subnets.isEmpty()) {
+            ipam();
+        }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         NetworkSpec.Builder spec = NetworkSpec.newBuilder()
                 .setAnnotations(options.annotations(name))
                 .setDriverConfig(options.driver(driver))
@@ -145,9 +156,6 @@ public final class NetworkCreate implements ShellCommand {
                 .setAttachable(attachable)
                 .setIpv6Enabled(ipv6)
                 .setIngress(ingress);
-        if (subnets.isEmpty() && !(gateways.isEmpty() && ranges.isEmpty() && auxAddresses.isEmpty())) {
-            throw usageError("every --gateway, --ip-range and --aux-address needs a --subnet");
-        }
         if (!subnets.isEmpty()) {
             spec.setIpam(ipam());
         }

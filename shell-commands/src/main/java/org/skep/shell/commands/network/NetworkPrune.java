@@ -3,6 +3,7 @@ package org.skep.shell.commands.network;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -13,6 +14,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -34,7 +36,7 @@ import picocli.CommandLine.Spec;
 @CommandName("network prune")
 @Needs(Permission.MANAGE_NETWORKS)
 @Command(name = "prune", description = "Remove all unused networks")
-public final class NetworkPrune implements ShellCommand {
+public final class NetworkPrune implements ShellCommand, Validatable {
 
     @Option(
             names = {"-f", "--force"},
@@ -64,8 +66,14 @@ public final class NetworkPrune implements ShellCommand {
     }
 
     @Override
+    public void validate() {
+        new FilterOption(filters, command).toPredicate(keys(time -> Instant.EPOCH));
+    }
+
+    @Override
     public Outcome run(Session session) throws InterruptedException {
-        Predicate<Network> matches = new FilterOption(filters, command).toPredicate(keys(session));
+        Predicate<Network> matches =
+                new FilterOption(filters, command).toPredicate(keys(time -> time.resolve(clock.instant(), session)));
         if (!force
                 && !new Confirmation(session).confirm("This will remove all networks that no service or task uses.")) {
             throw SkepException.user("CANCELLED", "network prune has been cancelled", "");
@@ -80,12 +88,12 @@ public final class NetworkPrune implements ShellCommand {
         return new Pruner("Deleted Networks:").prune(names, control.networks()::remove);
     }
 
-    private FilterKeys<Network> keys(Session session) {
+    private FilterKeys<Network> keys(Function<TimeArgument, Instant> resolve) {
         return new FilterKeys<Network>()
                 .label("label", network -> network.getSpec().getAnnotations().getLabelsMap())
                 .noLabel("label!", network -> network.getSpec().getAnnotations().getLabelsMap())
                 .parsed("until", text -> {
-                    Instant until = TimeArgument.parse(text).resolve(clock.instant(), session);
+                    Instant until = resolve.apply(TimeArgument.parse(text));
                     return network ->
                             Times.instant(network.getMeta().getCreatedAt()).isBefore(until);
                 });

@@ -12,6 +12,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Spec;
             "Drain a node",
             "The node's tasks move to other nodes in their update order, with their volumes. The node receives no new tasks."
         })
-public final class NodeDrain implements ShellCommand {
+public final class NodeDrain implements ShellCommand, Validatable {
 
     @Parameters(paramLabel = "NODE", description = "Node host name or ID", completionCandidates = NodeNames.class)
     private String node;
@@ -86,22 +87,32 @@ public final class NodeDrain implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
-        boolean waits = wait || Boolean.FALSE.equals(detach);
-        if (timeout != null && !waits) {
+    public void validate() {
+
+        if (timeout != null && !waits()) {
             throw new ParameterException(command.commandLine(), "--timeout requires --wait");
         }
+    }
+
+    private boolean waits() {
+        return wait || Boolean.FALSE.equals(detach);
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+
         List<Task> tasks =
-                waits ? control.tasks().onNode(control.nodes().get(node).getId()) : List.of();
+                waits() ? control.tasks().onNode(control.nodes().get(node).getId()) : List.of();
         Node drained = NodeEdits.update(control, node, spec -> spec.setAvailability(NodeSpec.Availability.DRAIN)
                 .setForceDrain(force || spec.getForceDrain() && !spec.getKeepVolumes())
                 .clearKeepVolumes());
-        if (waits) {
+        if (waits()) {
             new DrainProgress(control, clock, session).await(drained, node, tasks, Optional.ofNullable(timeout));
         }
         return Outcome.text(node);
     }
 
+    /** Accepts all Go durations, such as 0 and 1.5m, as the released flag did. */
     public static final class TimeoutConverter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {

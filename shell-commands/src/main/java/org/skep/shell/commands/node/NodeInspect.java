@@ -9,6 +9,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @CommandName("node inspect")
 @Needs(Permission.READ)
 @Command(name = "inspect", description = "Display detailed information on one or more nodes")
-public final class NodeInspect implements ShellCommand {
+public final class NodeInspect implements ShellCommand, Validatable {
 
     @Parameters(
             arity = "1..*",
@@ -48,8 +49,13 @@ public final class NodeInspect implements ShellCommand {
     }
 
     @Override
+    public void validate() {
+        format.checkPretty(pretty);
+    }
+
+    @Override
     public Outcome run(Session session) {
-        return format.usePretty(pretty)
+        return pretty
                 ? Outcome.each(
                         nodes, node -> NodePrettyPrinter.print(control.nodes().get(node)))
                 : format.print(nodes, node -> NodeTree.of(control.nodes().get(node)));

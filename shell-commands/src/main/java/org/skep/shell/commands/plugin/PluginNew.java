@@ -2,6 +2,7 @@ package org.skep.shell.commands.plugin;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +14,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.user.TarWriter;
@@ -25,7 +27,7 @@ import picocli.CommandLine.Parameters;
 @CommandName("plugin new")
 @Needs(Permission.HOST_FILES)
 @Command(name = "new", description = "Create a Maven project for a plugin in the directory NAME")
-public final class PluginNew implements ShellCommand {
+public final class PluginNew implements ShellCommand, Validatable {
 
     private static final List<String> KINDS = List.of("volume", "network", "command", "controller");
 
@@ -33,7 +35,11 @@ public final class PluginNew implements ShellCommand {
     private static final Set<String> BUILT_IN_DRIVERS =
             Set.of("local", "nfs", "bridge", "host", "none", "null", "overlay");
 
-    @Parameters(index = "0", paramLabel = "KIND", description = "volume, network, command or controller")
+    @Parameters(
+            index = "0",
+            paramLabel = "KIND",
+            description = "volume, network, command or controller",
+            completionCandidates = Kinds.class)
     private String kind;
 
     @Parameters(index = "1", paramLabel = "NAME", description = "Name of the driver, command or controller")
@@ -43,7 +49,7 @@ public final class PluginNew implements ShellCommand {
     private boolean tar;
 
     @Override
-    public Outcome run(Session session) {
+    public void validate() {
         if (!KINDS.contains(kind)) {
             throw SkepException.user(
                     "INVALID_ARGUMENT",
@@ -56,6 +62,10 @@ public final class PluginNew implements ShellCommand {
                     "cannot create a plugin with the name \"" + name + "\"",
                     "use a letter and up to 29 more letters, digits or '-', in lower case, and not the name of a built-in driver");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) {
         Path home =
                 Path.of(System.getProperty("skep.home", ".")).toAbsolutePath().normalize();
         Map<String, String> files = new ProjectTemplate(home, kind).render(name);
@@ -79,5 +89,13 @@ public final class PluginNew implements ShellCommand {
                 "Created " + directory + ". To build and install the plugin:",
                 "  mvn -q -f " + name + " package",
                 "  skep plugin install --name " + name + " " + name + "/target/org.example." + name + "-1.0.0.jar");
+    }
+
+    /** Completion candidates. */
+    static final class Kinds implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return KINDS.iterator();
+        }
     }
 }

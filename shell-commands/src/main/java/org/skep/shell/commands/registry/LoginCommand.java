@@ -14,6 +14,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Secret;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.runtime.RegistryCredentials;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Spec;
             "Services created with --with-registry-auth use the login. A new login also applies"
                     + " to existing services."
         })
-public final class LoginCommand implements ShellCommand {
+public final class LoginCommand implements ShellCommand, Validatable {
 
     private static final int MAX_PASSWORD_LENGTH = 64 * 1024;
 
@@ -79,12 +80,16 @@ public final class LoginCommand implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (!passwordArguments.isEmpty()) {
             throw new ParameterException(
                     command.commandLine(),
                     "--password is not accepted: enter the password at the prompt, or use --password-stdin");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         RegistryName registry = RegistryName.of(server);
         RegistryCredentials credentials =
                 new RegistryCredentials(registry.server(), readUser(session), readPassword(session), "");

@@ -9,6 +9,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Spec;
 @Needs(Permission.MANAGE_SECRETS)
 @StackScoped
 @Command(name = "create", description = "Create a secret from a file or STDIN")
-public final class SecretCreate implements ShellCommand {
+public final class SecretCreate implements ShellCommand, Validatable {
 
     private static final String UNSUPPORTED_DRIVER_FLAG = "--driver -d";
     private static final String FILE_LABEL = "FILE|-";
@@ -61,11 +62,15 @@ public final class SecretCreate implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) {
+    public void validate() {
         UnsupportedFlags.reject(command, UNSUPPORTED_DRIVER_FLAG);
         if (file == null) {
             throw new ParameterException(command.commandLine(), "missing: " + FILE_LABEL);
         }
+    }
+
+    @Override
+    public Outcome run(Session session) {
         return creation.run(ContentType.secrets(control), name, file, session);
     }
 }

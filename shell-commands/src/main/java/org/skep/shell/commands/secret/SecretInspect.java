@@ -10,6 +10,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Parameters;
 @Needs(Permission.READ)
 @StackScoped
 @Command(name = "inspect", description = "Display detailed information on one or more secrets")
-public final class SecretInspect implements ShellCommand {
+public final class SecretInspect implements ShellCommand, Validatable {
 
     @Parameters(
             arity = "1..*",
@@ -53,8 +54,13 @@ public final class SecretInspect implements ShellCommand {
     }
 
     @Override
+    public void validate() {
+        format.checkPretty(pretty);
+    }
+
+    @Override
     public Outcome run(Session session) {
-        return format.usePretty(pretty)
+        return pretty
                 ? Outcome.each(references, reference -> print(control.secrets().get(reference)))
                 : format.print(
                         references,

@@ -14,6 +14,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -52,7 +53,7 @@ import picocli.CommandLine.Spec;
 @StackScoped
 @OptionsFirst
 @Command(name = "create", description = "Create a new service")
-public final class ServiceCreate implements ShellCommand, DynamicFlags {
+public final class ServiceCreate implements ShellCommand, DynamicFlags, Validatable {
 
     @Parameters(
             index = "0",
@@ -105,15 +106,23 @@ public final class ServiceCreate implements ShellCommand, DynamicFlags {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         ParsedFlags flags = new ParsedFlags(command);
         ServiceFields.checkCreate(flags, pluginFlags.impliesJob(flags));
+        pluginFlags.checkSchedule(flags);
+        if (ifNotExists.isSet()
+                && command.findOption("--name").originalStringValues().stream().allMatch(String::isEmpty)) {
+            throw flags.usageError("--if-not-exists requires --name");
+        }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        ParsedFlags flags = new ParsedFlags(command);
         ServiceDraft draft = new ServiceDraft(initialSpec(), new SessionFlagContext(session, control));
         pluginFlags.applyWithBuiltInFlags(flags, draft);
         String name = draft.build().getAnnotations().getName();
-        if (ifNotExists.isSet() && name.isEmpty()) {
-            throw flags.usageError("--if-not-exists requires --name");
-        }
+
         Optional<Service> existing =
                 ifNotExists.existing(() -> new ObjectLookup<Service>(control.services()::get, Names::of).find(name));
         if (existing.isPresent()) {

@@ -15,6 +15,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Spec;
 @Needs(Permission.MANAGE_SERVICES)
 @StackScoped
 @Command(name = "scale", description = "Scale one or multiple replicated services")
-public final class ServiceScale implements ShellCommand {
+public final class ServiceScale implements ShellCommand, Validatable {
 
     @Parameters(
             arity = "1..*",
@@ -70,7 +71,8 @@ public final class ServiceScale implements ShellCommand {
         this.clock = clock;
     }
 
-    private void checkDistinct() {
+    @Override
+    public void validate() {
         Set<String> seen = new HashSet<>();
         for (ScaleArgument scale : scales) {
             if (!seen.add(scale.service())) {
@@ -82,7 +84,6 @@ public final class ServiceScale implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        checkDistinct();
         List<SkepException> failures = new ArrayList<>();
         List<Service> scaled = new ArrayList<>();
         for (ScaleArgument scale : scales) {

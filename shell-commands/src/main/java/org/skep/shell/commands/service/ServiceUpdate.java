@@ -11,6 +11,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Spec;
 @Needs(Permission.MANAGE_SERVICES)
 @StackScoped
 @Command(name = "update", description = "Update a service")
-public final class ServiceUpdate implements ShellCommand, DynamicFlags {
+public final class ServiceUpdate implements ShellCommand, DynamicFlags, Validatable {
 
     @Parameters(paramLabel = "SERVICE", description = "Service name or ID", completionCandidates = ServiceNames.class)
     private String reference;
@@ -90,13 +91,18 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         ParsedFlags flags = new ParsedFlags(command);
-        // Report usage errors before looking up the service.
         ServiceFields.checkUpdate(flags);
         if (rollback && (ServiceFields.hasAnyFlag(flags, ServiceOperation.UPDATE) || pluginFlags.hasAnyFlag(flags))) {
             throw flags.usageError("--rollback cannot be combined with flags that change the service");
         }
+        pluginFlags.checkSchedule(flags);
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        ParsedFlags flags = new ParsedFlags(command);
         Service service = ConflictRetry.run(() -> update(flags, session));
         LocalNetworkWarning.warn(service, control, session);
         serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));

@@ -61,6 +61,16 @@ final class SourceFlags {
     /** Passes the command to a source, if the user has set a flag of that source. */
     Optional<Outcome> deploy(String stack, String directory, WaitOptions wait, Session session)
             throws InterruptedException {
+        Optional<Selection> selection = select(stack, directory, wait);
+        return selection.isEmpty()
+                ? Optional.empty()
+                : Optional.of(selection.get().source().deploy(selection.get().request(), session));
+    }
+
+    record Selection(StackSource source, StackSource.Request request) {}
+
+    /** Returns the source whose flags are set, and throws if these flags conflict with other arguments. */
+    Optional<Selection> select(String stack, String directory, WaitOptions wait) {
         ParseResult parsed = command.commandLine().getParseResult();
         for (StackSource source : declared) {
             List<String> names = names(source);
@@ -79,9 +89,9 @@ final class SourceFlags {
                 throw usageError(selector + " cannot be combined with a directory or standard input");
             }
             List<String> flags = deployFlags(parsed, names);
-            return Optional.of(source.deploy(
-                    new StackSource.Request(stack, values, flags, wait.detach(), wait.quiet(), wait.timeout()),
-                    session));
+            return Optional.of(new Selection(
+                    source,
+                    new StackSource.Request(stack, values, flags, wait.detach(), wait.quiet(), wait.timeout())));
         }
         return Optional.empty();
     }

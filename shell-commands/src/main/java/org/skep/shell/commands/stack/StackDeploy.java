@@ -20,6 +20,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.Validatable;
 import org.skep.api.stack.StackSource;
 import org.skep.compose.ArchivedFiles;
 import org.skep.compose.ExtractedProject;
@@ -52,7 +53,7 @@ import picocli.CommandLine.Spec;
 @Needs(Permission.MANAGE_SERVICES)
 @StackScoped
 @Command(name = "deploy", description = "Deploy a new stack or update an existing stack")
-public final class StackDeploy implements ShellCommand, DynamicFlags {
+public final class StackDeploy implements ShellCommand, DynamicFlags, Validatable {
 
     /** A file system in memory, so that the secrets in a project archive are not written to disk. */
     private static final Path BUILD_DIRECTORY = Path.of("/dev/shm");
@@ -147,6 +148,11 @@ public final class StackDeploy implements ShellCommand, DynamicFlags {
     @Override
     public boolean hasCurrentFlags() {
         return sourceFlags.matches(sources);
+    }
+
+    @Override
+    public void validate() {
+        sourceFlags.select(stack, directory, waitOptions);
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Parameters;
             "Back up the whole swarm to a backup target, or its state to an encrypted file",
             "The backup includes the swarm's secrets and its CA."
         })
-public final class SwarmBackup implements ShellCommand {
+public final class SwarmBackup implements ShellCommand, Validatable {
 
     @Parameters(paramLabel = "FILE|-", arity = "0..1", description = "File to create, or '-' for standard output")
     private String file = "";
@@ -66,13 +67,17 @@ public final class SwarmBackup implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (target.isSet() ? !file.isEmpty() || check || passphraseOption.isSet() : file.isEmpty()) {
             throw SkepException.user(
                     "INVALID_ARGUMENT",
                     "specify either a file, or the flags for a backup target",
                     "for example, \"swarm backup --target NAME\" or \"swarm backup FILE\"");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         if (target.isSet()) {
             return features.call(TargetBackups.class, "swarm backup --target", backups -> backups.run(target, session));
         }

@@ -13,6 +13,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.TimeoutOption;
+import org.skep.api.command.Validatable;
 import org.skep.control.Clusters;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Spec;
 @CommandName("swarm ca")
 @Needs(Permission.MANAGE_SWARM)
 @Command(name = "ca", description = "Display and rotate the root CA")
-public final class SwarmCa implements ShellCommand {
+public final class SwarmCa implements ShellCommand, Validatable {
 
     private static final String[] UNSUPPORTED_FLAGS = {"--external-ca"};
     private static final int MAX_PEM_SIZE = 65_536;
@@ -89,18 +90,26 @@ public final class SwarmCa implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         UnsupportedFlags.reject(command, UNSUPPORTED_FLAGS);
+        if (!rotate) {
+            requireRotate("--cert-expiry", certExpiry);
+            requireRotate("--ca-cert", certificateFile);
+            requireRotate("--ca-key", keyFile);
+        }
+        if ((certificateFile == null) != (keyFile == null)) {
+            throw new ParameterException(command.commandLine(), "--ca-cert and --ca-key must be used together");
+        }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         if (rotate) {
             rotate(session);
             if (detach.isSet()) {
                 return Outcome.done();
             }
             timeout.await("the rotation of the CA", "info", () -> await(session));
-        } else {
-            requireRotate("--cert-expiry", certExpiry);
-            requireRotate("--ca-cert", certificateFile);
-            requireRotate("--ca-key", keyFile);
         }
         return Outcome.text(control.leader()
                 .call(leader -> leader.getRootCertificate(RootCertificateRequest.getDefaultInstance()))
@@ -115,9 +124,7 @@ public final class SwarmCa implements ShellCommand {
     }
 
     private void rotate(Session session) {
-        if ((certificateFile == null) != (keyFile == null)) {
-            throw new ParameterException(command.commandLine(), "--ca-cert and --ca-key must be used together");
-        }
+
         Optional<Clusters.Signer> providedCa = certificateFile == null
                 ? Optional.empty()
                 : Optional.of(new Clusters.Signer(readPem(session, certificateFile), readPem(session, keyFile)));

@@ -12,6 +12,7 @@ import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.node.Endpoint;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Spec;
 @CommandName("swarm init")
 @Needs(Permission.MANAGE_SWARM)
 @Command(name = "init", description = "Initialize a swarm")
-public final class SwarmInit implements ShellCommand {
+public final class SwarmInit implements ShellCommand, Validatable {
 
     private static final int DEFAULT_MASK_LENGTH = 24;
     private static final int DEFAULT_DATA_PATH_PORT = 4789;
@@ -108,11 +109,37 @@ public final class SwarmInit implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         clusterFlags.check();
         if (ifNotExists.isSet() && forceNewCluster) {
             throw usageError("--if-not-exists cannot be combined with --force-new-cluster");
         }
+        if (forceNewCluster
+                && (clusterFlags.isAnySet()
+                        || availability != null
+                        || dataPathPort != 0
+                        || !pools.isEmpty()
+                        || maskLength != 0)) {
+            throw usageError(
+                    "--force-new-cluster keeps the swarm's settings and can only be combined with address flags");
+        }
+        int subnetMaskLength = orDefault(maskLength, DEFAULT_MASK_LENGTH);
+        for (int i = 0; i < pools.size(); i++) {
+            AddressPool pool = pools.get(i);
+            if (pool.range().prefix() > subnetMaskLength) {
+                throw usageError("the pool " + pool.text() + " is too small for a subnet with a mask length of "
+                        + subnetMaskLength);
+            }
+            for (AddressPool earlier : pools.subList(0, i)) {
+                if (pool.range().overlaps(earlier.range())) {
+                    throw usageError("the pools " + earlier.text() + " and " + pool.text() + " overlap");
+                }
+            }
+        }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         Swarm.Status status = swarm.membership();
         if (ifNotExists.isSet() && status.state() == Swarm.State.ACTIVE) {
             differences(status).warn(session, "the swarm", "see \"info\" and \"swarm update\"");
@@ -176,19 +203,6 @@ public final class SwarmInit implements ShellCommand {
     }
 
     private String create() throws InterruptedException {
-        int subnetMaskLength = orDefault(maskLength, DEFAULT_MASK_LENGTH);
-        for (int i = 0; i < pools.size(); i++) {
-            AddressPool pool = pools.get(i);
-            if (pool.range().prefix() > subnetMaskLength) {
-                throw usageError("the pool " + pool.text() + " is too small for a subnet with a mask length of "
-                        + subnetMaskLength);
-            }
-            for (AddressPool earlier : pools.subList(0, i)) {
-                if (pool.range().overlaps(earlier.range())) {
-                    throw usageError("the pools " + earlier.text() + " and " + pool.text() + " overlap");
-                }
-            }
-        }
         ClusterSpec.Builder spec = ClusterSpec.newBuilder();
         clusterFlags.apply(spec);
         return swarm.init(new Swarm.Creation(
@@ -201,14 +215,6 @@ public final class SwarmInit implements ShellCommand {
     }
 
     private String recover(Session session) throws InterruptedException {
-        if (clusterFlags.isAnySet()
-                || availability != null
-                || dataPathPort != 0
-                || !pools.isEmpty()
-                || maskLength != 0) {
-            throw usageError(
-                    "--force-new-cluster keeps the swarm's settings and can only be combined with address flags");
-        }
         confirmIfOtherManagersRun(session);
         return swarm.forceNewCluster(addresses.addresses());
     }

@@ -10,6 +10,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
 import org.skep.control.access.Needs;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Parameters;
                     + " swarm that a file was taken from, services, networks, volumes, secrets and configs"
                     + " are restored, and objects created since the backup are kept."
         })
-public final class SwarmRestore implements ShellCommand {
+public final class SwarmRestore implements ShellCommand, Validatable {
 
     @Parameters(
             paramLabel = "FILE|-",
@@ -76,13 +77,17 @@ public final class SwarmRestore implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (file.isEmpty() ? target.repository().isEmpty() : target.isSet()) {
             throw SkepException.user(
                     "INVALID_ARGUMENT",
                     "specify either a file, or --repository with its flags",
                     "for example, \"swarm restore --repository LOCATION\" or \"swarm restore FILE\"");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         if (file.isEmpty()) {
             return restoreFromTarget(session);
         }

@@ -12,6 +12,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Secret;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.control.Swarm;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Spec;
 @CommandName("swarm unlock")
 @Needs(Permission.MANAGE_SWARM)
 @Command(name = "unlock", description = "Unlock a locked manager")
-public final class SwarmUnlock implements ShellCommand {
+public final class SwarmUnlock implements ShellCommand, Validatable {
 
     @Secret
     @Parameters(arity = "0..*", hidden = true, description = "Not accepted; enter the key at the prompt")
@@ -46,12 +47,16 @@ public final class SwarmUnlock implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (!keys.isEmpty()) {
             throw new ParameterException(
                     command.commandLine(),
                     "the unlock key is not accepted as an argument: enter it at the prompt, or send it on standard input");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         Swarm.State state = swarm.membership().state();
         if (state == Swarm.State.INACTIVE) {
             throw SkepException.state(ErrorCodes.NOT_IN_SWARM, "this node is not part of a swarm", "");

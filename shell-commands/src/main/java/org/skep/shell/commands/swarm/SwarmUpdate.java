@@ -10,6 +10,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Spec;
 @CommandName("swarm update")
 @Needs(Permission.MANAGE_SWARM)
 @Command(name = "update", description = "Update the swarm")
-public final class SwarmUpdate implements ShellCommand {
+public final class SwarmUpdate implements ShellCommand, Validatable {
 
     @Mixin
     private ClusterFlags flags = new ClusterFlags();
@@ -44,11 +45,15 @@ public final class SwarmUpdate implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) {
+    public void validate() {
         flags.check();
         if (!flags.isAnySet()) {
             throw new ParameterException(command.commandLine(), "nothing to update: specify at least one flag");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) {
         boolean wasAutolockEnabled = isAutolockEnabled(control.clusters().get());
         Cluster changed = ClusterEdits.update(control, flags::apply);
         List<String> lines = new ArrayList<>();

@@ -16,6 +16,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.file.IoReasons;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Parameters;
             "Upgrade Skep on all nodes",
             "Tasks keep running during the upgrade. Without FILE or --rollback, shows the progress."
         })
-public final class SwarmUpgrade implements ShellCommand {
+public final class SwarmUpgrade implements ShellCommand, Validatable {
 
     private static final int MAX_SIGNATURE_SIZE = 4_096;
 
@@ -81,7 +82,7 @@ public final class SwarmUpgrade implements ShellCommand {
     private record PlanRow(int number, Node node) {}
 
     @Override
-    public Outcome run(Session session) {
+    public void validate() {
         if (file != null && rollback) {
             throw SkepException.user(
                     "USAGE",
@@ -91,10 +92,14 @@ public final class SwarmUpgrade implements ShellCommand {
         if (file == null && signatureFile != null) {
             throw SkepException.user("USAGE", "--signature needs FILE", "");
         }
+        if (file == null && !rollback && dryRun) {
+            throw SkepException.user("USAGE", "--dry-run needs FILE or --rollback", "");
+        }
+    }
+
+    @Override
+    public Outcome run(Session session) {
         if (file == null && !rollback) {
-            if (dryRun) {
-                throw SkepException.user("USAGE", "--dry-run needs FILE or --rollback", "");
-            }
             return progress(session);
         }
         if (dryRun) {

@@ -12,6 +12,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.Confirmation;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @CommandName("user update")
 @Needs(Permission.MANAGE_USERS)
 @Command(name = "update", description = "Change a user's role or stacks")
-public final class UserUpdate implements ShellCommand {
+public final class UserUpdate implements ShellCommand, Validatable {
 
     @Option(
             names = "--role",
@@ -54,10 +55,14 @@ public final class UserUpdate implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (allStacks && !stacks.isEmpty()) {
             throw SkepException.user("INVALID_ARGUMENT", "--stack cannot be combined with --all-stacks", "");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         if (name.equals(session.user()) && (!stacks.isEmpty() || role != null && role != Role.ADMIN)) {
             new Confirmation(session).requireAtPrompt("This reduces your own rights. Only another admin can undo it.");
         }

@@ -10,6 +10,7 @@ import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -34,7 +35,7 @@ import picocli.CommandLine.Spec;
 @CommandName("volume create")
 @Needs(Permission.MANAGE_VOLUMES)
 @Command(name = "create", description = "Create a volume")
-public final class VolumeCreate implements ShellCommand {
+public final class VolumeCreate implements ShellCommand, Validatable {
 
     private static final String[] UNSUPPORTED_FLAGS = {
         "--availability",
@@ -91,17 +92,21 @@ public final class VolumeCreate implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) {
+    public void validate() {
         UnsupportedFlags.reject(command, UNSUPPORTED_FLAGS);
         if (!name.isEmpty() && !legacyName.isEmpty()) {
             throw new ParameterException(
                     command.commandLine(),
                     "conflicting volume names " + legacyName + " and " + name + ": specify only one");
         }
-        String volumeName = name.isEmpty() ? legacyName : name;
-        if (ifNotExists.isSet() && volumeName.isEmpty()) {
+        if (ifNotExists.isSet() && name.isEmpty() && legacyName.isEmpty()) {
             throw new ParameterException(command.commandLine(), "--if-not-exists requires the name of the volume");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) {
+        String volumeName = name.isEmpty() ? legacyName : name;
         Optional<Volume> existing = ifNotExists.existing(
                 () -> new ObjectLookup<Volume>(control.volumes()::get, Names::of).find(volumeName));
         if (existing.isPresent()) {

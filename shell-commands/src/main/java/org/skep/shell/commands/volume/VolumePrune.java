@@ -13,6 +13,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.Volumes;
 import org.skep.control.access.Needs;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Spec;
 @CommandName("volume prune")
 @Needs(Permission.MANAGE_VOLUMES)
 @Command(name = "prune", description = "Remove unused anonymous volumes")
-public final class VolumePrune implements ShellCommand {
+public final class VolumePrune implements ShellCommand, Validatable {
 
     private static final FilterKeys<Volume> FILTER_KEYS = new FilterKeys<Volume>()
             // The "all" filter is Docker's alternative to --all. run() evaluates that filter, so the predicate matches
@@ -66,6 +67,11 @@ public final class VolumePrune implements ShellCommand {
     @Activate
     public VolumePrune(@Reference Control control) {
         this.control = control;
+    }
+
+    @Override
+    public void validate() {
+        new FilterOption(filters, command).toPredicate(FILTER_KEYS);
     }
 
     @Override

@@ -9,6 +9,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -16,6 +17,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.protocol.volume.VolumeBackupPolicy;
 import org.skep.shell.commands.completion.BackupTargetNames;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.completion.VolumeNames;
@@ -33,7 +35,7 @@ import picocli.CommandLine.Spec;
 @CommandName("volume update")
 @Needs(Permission.MANAGE_VOLUMES)
 @Command(name = "update", description = "Update a volume")
-public final class VolumeUpdate implements ShellCommand {
+public final class VolumeUpdate implements ShellCommand, Validatable {
     @Parameters(paramLabel = "VOLUME", description = "Volume name", completionCandidates = VolumeNames.class)
     private String reference;
 
@@ -102,27 +104,25 @@ public final class VolumeUpdate implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) {
+    public void validate() {
         if (startEmpty && node != null) {
             throw new ParameterException(command.commandLine(), "--start-empty conflicts with --use-node");
         }
-        VolumeBackupSettings backup = new VolumeBackupSettings(
-                backupTarget,
-                backupMode,
-                backupBefore,
-                backupTimeout,
-                backupVerify,
-                backupExclude,
-                new RetentionOptions());
-        boolean changesPlacement = startEmpty || node != null || relocate != null;
-        if (!changesPlacement && !backup.isSet()) {
+        if (!changesPlacement() && !backupSettings().isSet()) {
             throw new ParameterException(
                     command.commandLine(), "specify --relocate, --start-empty, --use-node or a --backup flag");
         }
+        backupSettings().applyTo(VolumeBackupPolicy.newBuilder());
+    }
+
+    @Override
+    public Outcome run(Session session) {
+        VolumeBackupSettings backup = backupSettings();
+
         if (backup.isSet()) {
             Volume volume = control.volumes().get(reference);
             backup.save(control, volume, Optional.empty(), Optional.empty());
-            if (!changesPlacement) {
+            if (!changesPlacement()) {
                 return Outcome.text(Names.of(volume));
             }
         }
@@ -134,5 +134,20 @@ public final class VolumeUpdate implements ShellCommand {
         }
         Volume updated = control.leader().call(leader -> leader.updateVolume(request.build()));
         return Outcome.text(Names.of(updated));
+    }
+
+    private boolean changesPlacement() {
+        return startEmpty || node != null || relocate != null;
+    }
+
+    private VolumeBackupSettings backupSettings() {
+        return new VolumeBackupSettings(
+                backupTarget,
+                backupMode,
+                backupBefore,
+                backupTimeout,
+                backupVerify,
+                backupExclude,
+                new RetentionOptions());
     }
 }

@@ -119,4 +119,16 @@ class PluginFlagsTest {
         assertThat(CommandRunner.print(CommandRunner.run(inspect, runner.session, "--pretty", "web")))
                 .containsPattern("Options:\n autoscale: +max=3\n");
     }
+
+    @Test
+    void optionKeepsAFlagThatALaterReleaseHasAdded() {
+        runner.options.add(ServiceOption.value("timeout", "LIMIT", "Limit of requests"));
+        runner.options.add(ServiceOption.toggle("wait", "Queue requests"));
+        runner.options.add(ServiceOption.toggle("if-not-exists", "Create the database"));
+
+        assertThat(labels(runner.created("--name=web", "--timeout=long", "--wait", "--if-not-exists", "nginx")))
+                .isEqualTo(Map.of("skep.timeout", "long", "skep.wait", "true", "skep.if-not-exists", "true"));
+        assertThat(labels(runner.updated(withLabels(Map.of()), "--timeout", "5s")))
+                .isEqualTo(Map.of("skep.timeout", "5s"));
+    }
 }

@@ -9,6 +9,7 @@ import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -34,7 +35,7 @@ public final class CommandRunner {
     }
 
     public static Outcome run(ShellCommand command, Session session, String... words) {
-        commandLine(command).parseArgs(words);
+        Validatable.validateAll(commandLine(command).parseArgs(words).commandSpec());
         try {
             return command.run(session);
         } catch (InterruptedException e) {

@@ -15,6 +15,7 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.swarm.Swarm;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Mixin;
 @CommandName({"alert ls", "alert list"})
 @Requires(Role.VIEWER)
 @Command(name = "ls", description = "List current alerts")
-public final class AlertLs implements ShellCommand {
+public final class AlertLs implements ShellCommand, Validatable {
 
     private static final List<Column<AlertStatus>> COLUMNS = List.of(
             Column.of("NAME", "Name", AlertStatus::name),
@@ -45,6 +46,11 @@ public final class AlertLs implements ShellCommand {
     @Activate
     public AlertLs(@Reference Swarm swarm) {
         this.swarm = swarm;
+    }
+
+    @Override
+    public void validate() {
+        filter.check(COLUMNS);
     }
 
     @Override

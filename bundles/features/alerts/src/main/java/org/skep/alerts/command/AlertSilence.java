@@ -16,6 +16,7 @@ import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.text.Durations;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @CommandName("alert silence")
 @Requires(Role.OPERATOR)
 @Command(name = "silence", description = "Stop sending matching alerts for a limited time")
-public final class AlertSilence implements ShellCommand {
+public final class AlertSilence implements ShellCommand, Validatable {
 
     private static final int MAX_SILENCES = 100;
     private static final int MAX_LENGTH = 255;
@@ -55,11 +56,16 @@ public final class AlertSilence implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         Duration length = Durations.parse("--for", duration);
         if (length.isZero() || length.compareTo(MAX_DURATION) > 0) {
             throw SkepException.user("INVALID_ARGUMENT", "invalid --for: " + duration, "use a value from 1s to 365d");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        Duration length = Durations.parse("--for", duration);
         Instant until = swarm.now().plus(length);
         String user = session.user();
         String text = Texts.line(comment, MAX_LENGTH);

@@ -21,6 +21,7 @@ import org.skep.api.command.Role;
 import org.skep.api.command.Secret;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = {"Create a notifier, which receives alerts", "The URL and the key are stored as secrets."})
-public final class NotifierCreate implements ShellCommand {
+public final class NotifierCreate implements ShellCommand, Validatable {
 
     private static final int MAX_NOTIFIERS = 20;
     private static final int MAX_SECRET_LENGTH = 4096;
@@ -87,11 +88,15 @@ public final class NotifierCreate implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         checkName("notifier", name);
         if (stack != null) {
             checkName("stack", stack);
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         NotificationChannel channel = channels.find(type).orElseThrow(this::unknownType);
         SecretValue secretUrl = readSecret(session, "URL", url);
         Optional<SecretValue> secretKey = key == null ? Optional.empty() : Optional.of(readSecret(session, "key", key));

@@ -15,6 +15,7 @@ import org.skep.api.command.Role;
 import org.skep.api.command.Secret;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.Swarm;
 import picocli.CommandLine.Command;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "Change the URL or the key of a notifier",
             "Queued messages are kept, and a disabled notifier is enabled again."
         })
-public final class NotifierUpdate implements ShellCommand {
+public final class NotifierUpdate implements ShellCommand, Validatable {
 
     @Parameters(paramLabel = "NOTIFIER", description = "Notifier name", completionCandidates = NotifierNames.class)
     private String name;
@@ -60,11 +61,15 @@ public final class NotifierUpdate implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (url == null && key == null) {
             throw SkepException.user(
                     "INVALID_ARGUMENT", "cannot update the notifier: no change is given", "specify --url or --key");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         Optional<SecretValue> newUrl = read(session, "URL", url);
         Optional<SecretValue> newKey = read(session, "key", key);
         swarm.update(tx -> {

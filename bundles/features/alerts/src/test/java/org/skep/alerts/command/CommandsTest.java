@@ -38,6 +38,7 @@ import org.skep.api.command.Candidates;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.monitor.DashboardSection;
 import org.skep.api.monitor.Metric;
 import org.skep.api.swarm.RestoreOptOut;
@@ -65,7 +66,9 @@ class CommandsTest {
     }
 
     private Outcome run(ShellCommand command, String... arguments) throws InterruptedException {
-        new CommandLine(command, new CandidatesFactory()).parseArgs(arguments);
+        Validatable.validateAll(new CommandLine(command, new CandidatesFactory())
+                .parseArgs(arguments)
+                .commandSpec());
         InvocationHandler handler = (proxy, method, values) -> handleSessionCall(method);
         Object session = Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Session.class}, handler);
         return command.run((Session) session);

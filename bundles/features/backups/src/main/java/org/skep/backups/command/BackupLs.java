@@ -10,6 +10,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.commands.completion.BackupTargetNames;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Option;
             "List the backups of the swarm in a target",
             "With --repository, also works on a host that is not in a swarm."
         })
-public final class BackupLs implements ShellCommand {
+public final class BackupLs implements ShellCommand, Validatable {
 
     @Option(
             names = "--target",
@@ -53,15 +54,19 @@ public final class BackupLs implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
-        if (!access.isSet()) {
-            return backups.list(target, options);
-        }
-        if (access.repository().isEmpty() || !target.isEmpty()) {
+    public void validate() {
+        if (access.isSet() && (access.repository().isEmpty() || !target.isEmpty())) {
             throw SkepException.user(
                     "INVALID_ARGUMENT",
                     "specify either --target, or --repository with its flags",
                     "see \"help backup ls\"");
+        }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        if (!access.isSet()) {
+            return backups.list(target, options);
         }
         return restores.list(access, access.passwordFile(), options, session);
     }

@@ -10,6 +10,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.backups.coverage.LossReport;
@@ -17,6 +18,7 @@ import org.skep.backups.state.Job;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.control.schedule.CronSchedule;
 import org.skep.control.server.ManagerStore;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
@@ -37,7 +39,7 @@ import picocli.CommandLine.Parameters;
             "Schedule the backups of the swarm or of a volume, or the restore tests",
             "Starts no backup. The first schedule of the swarm's backups adds a weekly restore test. Without --volume, requires the role admin."
         })
-public final class BackupSchedule implements ShellCommand {
+public final class BackupSchedule implements ShellCommand, Validatable {
 
     @Parameters(paramLabel = "CRON", description = "When to run, such as '0 3 * * *' or @daily")
     private String schedule;
@@ -63,11 +65,22 @@ public final class BackupSchedule implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (schedule.isBlank()) {
             throw SkepException.user(
                     "INVALID_ARGUMENT", "the schedule is empty", "\"backup unschedule\" removes a schedule");
         }
+        if (selection.verify() && retention.isSet()) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT",
+                    "--verify cannot be combined with the --keep flags",
+                    "restore tests delete no backups");
+        }
+        CronSchedule.parse(schedule, timezone.orElse(""));
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         Optional<Volume> volume = selection.volume(control);
         if (volume.isPresent()) {
             new VolumeBackupSettings(selection.target().orElse(null), null, null, null, null, null, retention)
@@ -75,12 +88,6 @@ public final class BackupSchedule implements ShellCommand {
             return Outcome.text(Names.of(volume.get()));
         }
         Job job = selection.job(swarm, session);
-        if (job.kind() == Job.Kind.VERIFY && retention.isSet()) {
-            throw SkepException.user(
-                    "INVALID_ARGUMENT",
-                    "--verify cannot be combined with the --keep flags",
-                    "restore tests delete no backups");
-        }
         JobSchedule stored = new JobSchedule(swarm, store, job);
         stored.check();
         swarm.update(tx -> stored.set(tx, schedule, timezone, retention));

@@ -16,6 +16,8 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.TimeoutOption;
+import org.skep.api.command.Validatable;
 import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
@@ -35,6 +37,7 @@ import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.shell.commands.Confirmation;
 import org.skep.shell.commands.completion.BackupTargetNames;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -48,7 +51,7 @@ import picocli.CommandLine.Parameters;
             "Delete backups of the swarm",
             "Also deletes their snapshots of volumes, unless another backup needs them."
         })
-public final class BackupTargetForget implements ShellCommand {
+public final class BackupTargetForget implements ShellCommand, Validatable {
 
     @Parameters(
             index = "0",
@@ -65,6 +68,9 @@ public final class BackupTargetForget implements ShellCommand {
             description = "Do not prompt for confirmation")
     private boolean force;
 
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
+
     private final Swarm swarm;
     private final ManagerStore store;
     private final NodeDisk disk;
@@ -77,10 +83,19 @@ public final class BackupTargetForget implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (prefixes.contains("")) {
             throw SkepException.user("INVALID_ARGUMENT", "a backup ID is empty", "\"backup ls\" shows the IDs");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        return timeout.callOrAbort(
+                "backup target " + name, "\"backup ls\" shows which backups remain", () -> forget(session));
+    }
+
+    private Outcome forget(Session session) throws InterruptedException {
         requireIdle();
         Target target = disk.target(new BackupTargets(store.localView()).get(name));
         List<VolumeSnapshot> all = target.backups();

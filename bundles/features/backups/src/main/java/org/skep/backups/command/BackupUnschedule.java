@@ -13,6 +13,8 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmView;
+import org.skep.backups.state.Job;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -55,6 +57,13 @@ public final class BackupUnschedule implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         Optional<Volume> volume = selection.volume(control);
+        if (volume.isEmpty() && selection.target().isEmpty() && ifExists.isSet()) {
+            SwarmView view = swarm.view();
+            if (view.resources(Job.SETTINGS).isEmpty()
+                    && view.resources(Job.RESULT).isEmpty()) {
+                return Outcome.done();
+            }
+        }
         return volume.isPresent()
                 ? unschedule(volume.get(), session)
                 : new JobSchedule(swarm, store, selection.job(swarm, session)).remove(ifExists.isSet());

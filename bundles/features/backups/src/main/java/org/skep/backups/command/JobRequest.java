@@ -35,9 +35,7 @@ record JobRequest(Swarm swarm, ManagerStore store, NodeQueries queries, Job job,
             }
             return schedule.remove(/* ignoreMissing= */ false);
         }
-        if (options.timezone().isPresent() && options.schedule().isEmpty()) {
-            throw SkepException.user("INVALID_ARGUMENT", "--schedule-timezone requires --schedule", "");
-        }
+
         schedule.check();
         String id = swarm.compute(tx -> queue(tx, schedule, retention));
         return options.detach() ? Outcome.done() : await(id, session);

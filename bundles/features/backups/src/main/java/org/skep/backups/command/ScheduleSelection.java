@@ -1,11 +1,15 @@
 package org.skep.backups.command;
 
+import java.util.List;
 import java.util.Optional;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
+import org.skep.api.command.Validatable;
 import org.skep.api.swarm.Swarm;
+import org.skep.api.swarm.SwarmView;
 import org.skep.backups.state.Job;
+import org.skep.backups.state.SavedState;
 import org.skep.control.Control;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Volume;
@@ -14,7 +18,7 @@ import org.skep.shell.commands.completion.VolumeNames;
 import picocli.CommandLine.Option;
 
 /** The flags that select a schedule: the backups of the swarm, their restore tests, or the backups of one volume. */
-public final class ScheduleSelection {
+public final class ScheduleSelection implements Validatable {
 
     @Option(
             names = "--target",
@@ -33,17 +37,15 @@ public final class ScheduleSelection {
             description = "The backups of one volume instead of the whole swarm")
     private String volume;
 
+    boolean verify() {
+        return verify;
+    }
+
     Optional<String> target() {
         return Optional.of(target).filter(name -> !name.isEmpty());
     }
 
     Optional<Volume> volume(Control control) {
-        if (volume != null && verify) {
-            throw SkepException.user(
-                    "INVALID_ARGUMENT",
-                    "--verify cannot be combined with --volume",
-                    "a target's restore test includes all volumes");
-        }
         return Optional.ofNullable(volume).map(reference -> control.volumes().get(reference));
     }
 
@@ -55,7 +57,27 @@ public final class ScheduleSelection {
                     "cannot change the backup schedules of the swarm: this needs the role admin",
                     "operators can use --volume");
         }
-        return new Job(
-                verify ? Job.Kind.VERIFY : Job.Kind.BACKUP, SwarmBackupToTarget.targetName(target, swarm.view()));
+        SwarmView view = swarm.view();
+        List<String> scheduled = view.resources(Job.SETTINGS).stream()
+                .map(settings -> settings.value().job().target())
+                .distinct()
+                .toList();
+        // Before the first backup, only the schedules name a target.
+        String name = target.isEmpty()
+                        && scheduled.size() == 1
+                        && SavedState.newest(view).isEmpty()
+                ? scheduled.get(0)
+                : SwarmBackupToTarget.targetName(target, view);
+        return new Job(verify ? Job.Kind.VERIFY : Job.Kind.BACKUP, name);
+    }
+
+    @Override
+    public void validate() {
+        if (volume != null && verify) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT",
+                    "--verify cannot be combined with --volume",
+                    "a target's restore test includes all volumes");
+        }
     }
 }

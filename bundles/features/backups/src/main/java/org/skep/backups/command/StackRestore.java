@@ -17,6 +17,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.TimeoutOption;
+import org.skep.api.command.Validatable;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
@@ -65,7 +66,7 @@ import picocli.CommandLine.Parameters;
             "Return a stack and its volumes to a backup of the swarm",
             "Prompts for confirmation unless --force is given."
         })
-public final class StackRestore implements ShellCommand {
+public final class StackRestore implements ShellCommand, Validatable {
 
     @Parameters(paramLabel = "STACK", description = "Stack name", completionCandidates = StackNames.class)
     private String stack;
@@ -132,8 +133,12 @@ public final class StackRestore implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         NameValidator.checkNotBlank("stack", stack);
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         SwarmView view = swarm.view();
         String name = SwarmBackupToTarget.targetName(targetName, view);
         Target target = targets.apply(new BackupTargets(store.localView()).get(name));

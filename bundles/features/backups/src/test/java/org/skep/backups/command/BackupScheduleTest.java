@@ -98,4 +98,15 @@ class BackupScheduleTest {
                         .setSchedule("@daily")
                         .build());
     }
+
+    @Test
+    void removesTheOnlyScheduleBeforeTheFirstBackup() {
+        unschedule("--if-exists");
+        schedule("--target offsite @daily");
+
+        unschedule("--verify");
+
+        assertThat(settings(VERIFY)).isEmpty();
+        assertThat(settings(BACKUP)).isPresent();
+    }
 }

@@ -10,6 +10,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "Change the credentials or the options of a backup target",
             "The values of the secrets are copied. Schedules and snapshots are kept."
         })
-public final class BackupTargetUpdate implements ShellCommand {
+public final class BackupTargetUpdate implements ShellCommand, Validatable {
 
     @Parameters(
             paramLabel = "TARGET",
@@ -74,13 +75,17 @@ public final class BackupTargetUpdate implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (envSecret.isEmpty() && passwordSecret.isEmpty() && options.isEmpty()) {
             throw SkepException.user(
                     "INVALID_ARGUMENT",
                     "cannot update the backup target: no change is given",
                     "specify --env-secret, --password-secret or --opt");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         if (!force
                 && update(/* dryRun= */ true).getPassword()
                 && !new Confirmation(session)

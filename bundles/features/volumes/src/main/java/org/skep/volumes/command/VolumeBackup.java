@@ -12,9 +12,11 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.TimeoutOption;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.control.schedule.CronSchedule;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
@@ -38,7 +40,7 @@ import picocli.CommandLine.Parameters;
             "Back up a volume now",
             "Prints the ID of the snapshot. To store settings, use \"volume update\" and \"backup schedule\"."
         })
-public final class VolumeBackup implements ShellCommand {
+public final class VolumeBackup implements ShellCommand, Validatable {
 
     @Parameters(paramLabel = "VOLUME", description = "Volume name", completionCandidates = VolumeNames.class)
     private String reference;
@@ -76,7 +78,7 @@ public final class VolumeBackup implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         VolumeBackupSettings settings = options.settings();
-        checkFlags(settings);
+
         Volume volume = control.volumes().get(reference);
         if (cancel) {
             VolumeCancel.cancel(control, volume);
@@ -110,7 +112,9 @@ public final class VolumeBackup implements ShellCommand {
         return Outcome.text(Names.of(volume));
     }
 
-    private void checkFlags(VolumeBackupSettings settings) {
+    @Override
+    public void validate() {
+        VolumeBackupSettings settings = options.settings();
         if ((cancel || noSchedule) && (cancel == noSchedule || save || schedule != null || settings.isSet())) {
             throw SkepException.user(
                     "INVALID_ARGUMENT",
@@ -131,5 +135,9 @@ public final class VolumeBackup implements ShellCommand {
             throw SkepException.user(
                     "INVALID_ARGUMENT", "--schedule is empty", "\"backup unschedule\" removes a schedule");
         }
+        if (schedule != null) {
+            CronSchedule.parse(schedule, timezone == null ? "" : timezone);
+        }
+        settings.applyTo(VolumeBackupPolicy.newBuilder());
     }
 }

@@ -13,6 +13,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.TimeoutOption;
+import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "forget",
         description = {"Delete backups of a volume", "Prompts for confirmation unless --force is given."})
-public final class VolumeForget implements ShellCommand {
+public final class VolumeForget implements ShellCommand, Validatable {
 
     @Parameters(
             index = "0",
@@ -70,11 +71,15 @@ public final class VolumeForget implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (ids.isEmpty() == (series == null)) {
             throw SkepException.user(
                     "INVALID_ARGUMENT", "specify either snapshots or --series", "\"volume snapshots\" lists both");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         Volume volume = control.volumes().get(reference);
         SnapshotSelection selection = repository.selection(control);
         List<VolumeSnapshot> chosen = choose(VolumeSnapshots.list(control, volume.getId(), selection));

@@ -1,5 +1,6 @@
 package org.skep.api.command;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,6 +25,18 @@ public final class ColumnFilter {
 
     /** Returns the rows that match every field. If a field has several values, any of them may match. Ignores case. */
     public <T> List<T> apply(List<Column<T>> columns, List<T> rows) {
+        Collection<Predicate<T>> conditions = conditions(columns);
+        return rows.stream()
+                .filter(row -> conditions.stream().allMatch(condition -> condition.test(row)))
+                .toList();
+    }
+
+    /** Throws if a filter names no field of these columns. Reads no value of a column. */
+    public <T> void check(List<Column<T>> columns) {
+        conditions(columns);
+    }
+
+    private <T> Collection<Predicate<T>> conditions(List<Column<T>> columns) {
         Map<String, Column<T>> byField = new TreeMap<>();
         columns.stream()
                 .filter(column -> !column.field().isEmpty())
@@ -40,9 +53,7 @@ public final class ColumnFilter {
             }
             conditions.merge(parts[0], row -> lower(column.value().apply(row)).startsWith(parts[1]), Predicate::or);
         }
-        return rows.stream()
-                .filter(row -> conditions.values().stream().allMatch(condition -> condition.test(row)))
-                .toList();
+        return conditions.values();
     }
 
     private static String lower(Object value) {

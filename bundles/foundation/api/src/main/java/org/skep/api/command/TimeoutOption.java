@@ -1,26 +1,26 @@
 package org.skep.api.command;
 
 import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.skep.api.SkepException;
-import org.skep.api.text.Durations;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * The flag {@code --timeout} of commands that wait. Add it with picocli's {@code @Mixin}. The timeout interrupts the
- * wait as Ctrl-C does, so use it only around a wait whose operation continues after an interrupt.
+ * wait as Ctrl-C does.
  */
 public final class TimeoutOption {
 
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            converter = LimitConverter.class,
-            description = "Stop waiting after this time, such as 90s or 5m, and fail; the operation continues")
-    private Limit limit;
+            converter = TimeoutConverter.class,
+            description = "Stop waiting after this time, such as 90s or 5m, and fail")
+    private Duration limit;
 
     /** A wait that has a result. */
     @FunctionalInterface
@@ -38,6 +38,10 @@ public final class TimeoutOption {
         return limit != null;
     }
 
+    public Optional<Duration> value() {
+        return Optional.ofNullable(limit);
+    }
+
     /** Like {@link #call}, for a wait without a result. */
     public void await(String subject, String progressCommand, Action wait) throws InterruptedException {
         call(subject, progressCommand, () -> {
@@ -47,18 +51,51 @@ public final class TimeoutOption {
     }
 
     /**
-     * Runs the wait on this thread.
+     * Runs a wait whose operation continues after an interrupt.
      *
      * @param subject follows the words "waiting for", such as {@code service web}
      * @param progressCommand the command that shows the progress
      * @throws SkepException {@code TIMEOUT}
      */
     public <T> T call(String subject, String progressCommand, Query<T> wait) throws InterruptedException {
+        return run(
+                wait,
+                interrupt -> timedOut(
+                        subject + "; the operation continues in the background",
+                        "use \"" + progressCommand + "\" to check progress"));
+    }
+
+    /**
+     * Runs an operation that an interrupt ends.
+     *
+     * @param hint the next step, unless the operation names another step with {@link StillRunning}
+     * @throws SkepException {@code TIMEOUT}
+     */
+    public <T> T callOrAbort(String subject, String hint, Query<T> operation) throws InterruptedException {
+        return run(
+                operation,
+                interrupt -> timedOut(
+                        subject,
+                        interrupt
+                                .filter(StillRunning.class::isInstance)
+                                .map(e -> e.getMessage().replace('\n', ' '))
+                                .orElse(hint)));
+    }
+
+    private SkepException timedOut(String subject, String hint) {
+        String time = limit.toMillisPart() == 0
+                ? limit.toString().substring("PT".length()).toLowerCase(Locale.ROOT)
+                : limit.toMillis() + "ms";
+        return SkepException.state("TIMEOUT", "timed out after " + time + " while waiting for " + subject, hint);
+    }
+
+    /** @param error creates the error for a timeout, from the exception with which the wait has ended */
+    private <T> T run(Query<T> wait, Function<Optional<Exception>, SkepException> error) throws InterruptedException {
         if (limit == null) {
             return wait.run();
         }
         Timer timer = new Timer();
-        timer.start(limit.duration());
+        timer.start(limit);
         try {
             T result = wait.run();
             // A wait may handle the interrupt and return early, which must not count as a success.
@@ -69,14 +106,11 @@ public final class TimeoutOption {
             if (!timer.stop()) {
                 throw e;
             }
+            throw error.apply(Optional.of(e));
         } finally {
             timer.stop();
         }
-        throw SkepException.state(
-                "TIMEOUT",
-                "timed out after " + limit.text() + " while waiting for " + subject
-                        + "; the operation continues in the background",
-                "use \"" + progressCommand + "\" to check progress");
+        throw error.apply(Optional.empty());
     }
 
     /** Interrupts the thread that created it, but never after {@link #stop}. */
@@ -106,26 +140,6 @@ public final class TimeoutOption {
             stopped = true;
             expiry.complete(false);
             return expired;
-        }
-    }
-
-    record Limit(Duration duration, String text) {}
-
-    static final class LimitConverter implements ITypeConverter<Limit> {
-        @Override
-        public Limit convert(String text) {
-            Duration duration;
-            try {
-                duration = text.matches("[0-9]{1,9}ms")
-                        ? Duration.ofMillis(Long.parseLong(text.replace("ms", "")))
-                        : Durations.parse("--timeout", text);
-            } catch (SkepException e) {
-                throw new TypeConversionException("use a duration such as 500ms, 90s or 1h30m");
-            }
-            if (duration.isZero()) {
-                throw new TypeConversionException("use a duration above zero, or omit the flag for no limit");
-            }
-            return new Limit(duration, text);
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,5 +65,22 @@ class TimeoutOptionTest {
         assertThatThrownBy(() -> timeout(value))
                 .isInstanceOf(ParameterException.class)
                 .hasMessageContaining("use a duration");
+    }
+
+    @Test
+    void abortedOperationNamesTheNextStep() {
+        TimeoutOption.Query<String> blocks = () -> new LinkedBlockingQueue<String>().take();
+        assertThatThrownBy(() -> timeout("1ms").callOrAbort("the hosts", "try again", blocks))
+                .isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.line())
+                        .isEqualTo("timed out after 1ms while waiting for the hosts (try again)"));
+        assertThatThrownBy(() -> timeout("1ms").callOrAbort("the hosts", "try again", () -> {
+                    try {
+                        return blocks.run();
+                    } catch (InterruptedException e) {
+                        throw new StillRunning("services are stopped");
+                    }
+                }))
+                .isInstanceOfSatisfying(
+                        SkepException.class, e -> assertThat(e.hint()).isEqualTo("services are stopped"));
     }
 }

@@ -7,10 +7,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.api.command.ListOptions;
 import org.skep.api.command.Suggestions;
+import org.skep.api.command.Validatable;
 import org.skep.shell.command.CommandModel;
+import org.skep.template.Template;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
@@ -54,7 +58,12 @@ final class ArgumentParser {
 
     static CommandLine.ParseResult parse(CommandModel model, List<String> arguments) {
         try {
-            return model.line().parseArgs(arguments.toArray(String[]::new));
+            CommandLine.ParseResult parsed = model.line().parseArgs(arguments.toArray(String[]::new));
+            if (!parsed.isUsageHelpRequested()) {
+                Validatable.validateAll(model.spec());
+                validateTemplates(model.spec());
+            }
+            return parsed;
         } catch (CommandLine.UnmatchedArgumentException e) {
             throw unmatchedArgumentError(e, model);
         } catch (CommandLine.MissingParameterException e) {
@@ -62,6 +71,14 @@ final class ArgumentParser {
         } catch (ParameterException e) {
             throw usageError(describe(e), model);
         }
+    }
+
+    /** {@link ListOptions} cannot validate itself, because the plug-in API has no parser for templates. */
+    private static void validateTemplates(CommandSpec command) {
+        if (command.userObject() instanceof ListOptions options) {
+            Template.parse(Template.unescape(options.format()));
+        }
+        command.mixins().values().forEach(ArgumentParser::validateTemplates);
     }
 
     private static UsageException unmatchedArgumentError(CommandLine.UnmatchedArgumentException e, CommandModel model) {

@@ -13,6 +13,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.file.IoReasons;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.compose.projects.ContainerCopier;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Parameters;
 @CommandName("compose cp")
 @Needs(Permission.EXEC)
 @Command(name = "cp", description = "Copy files or folders between a service container and this host")
-public final class ComposeCp implements ShellCommand {
+public final class ComposeCp implements ShellCommand, Validatable {
 
     @Mixin
     private ComposeProjectOptions project = new ComposeProjectOptions();
@@ -77,7 +78,7 @@ public final class ComposeCp implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         Optional<ContainerPath> source = ContainerPath.of(from);
         Optional<ContainerPath> target = ContainerPath.of(to);
         if (source.isPresent() == target.isPresent()) {
@@ -86,6 +87,12 @@ public final class ComposeCp implements ShellCommand {
                     "cannot copy " + from + " to " + to + ": exactly one of the paths must be in a container",
                     "write a container path as SERVICE:PATH");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
+        Optional<ContainerPath> source = ContainerPath.of(from);
+        Optional<ContainerPath> target = ContainerPath.of(to);
         ContainerCopier copier = new ContainerCopier(
                 new LocalContainers(new ProjectServices(control, project.name(session)), containerEngines), session);
         try {

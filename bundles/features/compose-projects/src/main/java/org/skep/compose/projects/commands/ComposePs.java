@@ -3,6 +3,7 @@ package org.skep.compose.projects.commands;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -15,6 +16,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.compose.projects.ContainerStates;
 import org.skep.compose.projects.LocalContainers;
@@ -41,7 +43,7 @@ import picocli.CommandLine.Spec;
 @CommandName("compose ps")
 @Needs(Permission.READ)
 @Command(name = "ps", description = "List the containers of a project")
-public final class ComposePs extends ServicesCommand {
+public final class ComposePs extends ServicesCommand implements Validatable {
 
     private static final int COMMAND_WIDTH = 20;
 
@@ -88,9 +90,14 @@ public final class ComposePs extends ServicesCommand {
     }
 
     @Override
+    public void validate() {
+        statusFilter(task -> "");
+    }
+
+    @Override
     public Outcome run(Session session) throws InterruptedException {
         ContainerStates states = ContainerStates.of(containerEngines, clock.instant());
-        Predicate<Task> filter = statusFilter(states);
+        Predicate<Task> filter = statusFilter(states::state);
         ProjectServices projectServices = projectServices(session);
         List<Task> tasks = new ArrayList<>();
         // Only the newest task of each slot is listed. "stack ps" shows the task history.
@@ -136,7 +143,7 @@ public final class ComposePs extends ServicesCommand {
     }
 
     /** A status filter implies {@code --all}. */
-    private Predicate<Task> statusFilter(ContainerStates states) {
+    private Predicate<Task> statusFilter(Function<Task, String> state) {
         List<String> allFilters = new ArrayList<>(filters);
         statuses.forEach(status -> allFilters.add("status=" + status));
         if (allFilters.isEmpty()) {
@@ -144,7 +151,7 @@ public final class ComposePs extends ServicesCommand {
         }
         return new FilterOption(allFilters, command)
                 .toPredicate(
-                        new FilterKeys<Task>().oneOf("status", ContainerStates.ALL, (task, status) -> states.state(task)
+                        new FilterKeys<Task>().oneOf("status", ContainerStates.ALL, (task, status) -> state.apply(task)
                                 .equals(status)));
     }
 

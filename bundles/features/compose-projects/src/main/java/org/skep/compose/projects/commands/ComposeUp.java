@@ -15,6 +15,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.Validatable;
 import org.skep.api.runtime.NodeContainers;
 import org.skep.api.runtime.NodeImages;
 import org.skep.compose.Project;
@@ -45,7 +46,7 @@ import picocli.CommandLine.Parameters;
 @CommandName("compose up")
 @Needs(Permission.MANAGE_SERVICES)
 @Command(name = "up", description = "Create and start the services of a project on this node")
-public final class ComposeUp implements ShellCommand {
+public final class ComposeUp implements ShellCommand, Validatable {
 
     @Mixin
     private ComposeProjectOptions project = new ComposeProjectOptions();
@@ -152,7 +153,7 @@ public final class ComposeUp implements ShellCommand {
     }
 
     @Override
-    public Outcome run(Session session) throws InterruptedException {
+    public void validate() {
         if (removeOrphans && !services.isEmpty()) {
             throw SkepException.user(
                     "ARGUMENTS_INVALID",
@@ -169,6 +170,10 @@ public final class ComposeUp implements ShellCommand {
                     "--detach and --wait cannot be combined with --abort-on-container-exit or --exit-code-from",
                     "leave out --detach and --wait to get the exit code");
         }
+    }
+
+    @Override
+    public Outcome run(Session session) throws InterruptedException {
         Project loaded = project.read(session, services, serviceOptions.all());
         Optional<Outcome> failure = ProjectProblems.report(loaded.problems(), session)
                 .or(() -> ExternalResourceCheck.check(new ServiceSelection(services, noDeps).applyTo(loaded), control));
