@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** Checks that all shipped commands use the same flags for the same purpose. */
 class CommandConventionsTest {
 
-    private static final Set<String> CREATE_VERBS = Set.of("init", "create", "add", "install");
+    private static final Set<String> CREATE_VERBS = Set.of("init", "create", "add", "install", "join");
     private static final Set<String> REMOVE_VERBS =
             Set.of("rm", "uninstall", "unlink", "unschedule", "unsilence", "logout");
     private static final Set<String> LIST_VERBS = Set.of(
@@ -33,6 +33,17 @@ class CommandConventionsTest {
 
     /** Commands that delete data. */
     private static final Set<String> PROMPTING_VERBS = Set.of("prune", "purge", "forget", "restore");
+
+    /** Commands that wait for a host, a repository or a plug-in, and that cannot detach. */
+    private static final Set<String> WAITING_COMMANDS = Set.of(
+            "node create",
+            "swarm join",
+            "swarm migrate",
+            "backup-target forget",
+            "bundle install",
+            "bundle update",
+            "bundle start",
+            "bundle stop");
 
     /** Released flags that have become commands. */
     private static final Map<String, List<String>> EARLIER_FORMS = Map.of(
@@ -62,6 +73,7 @@ class CommandConventionsTest {
     void commandsHaveTheConventionalFlags() throws Exception {
         Map<String, CommandModel> commands = HelpTexts.bundleCommands();
         assertThat(commands).containsKeys("service create", "route ls", "backup status");
+        assertThat(commands.keySet()).containsAll(WAITING_COMMANDS);
 
         // The compose commands have the flags of Docker Compose, where --timeout limits the stop of a container.
         assertThat(commands.keySet().stream()
@@ -90,7 +102,7 @@ class CommandConventionsTest {
         if (spec.findOption("--detach") != null || spec.findOption("--wait") != null) {
             flags.addAll(List.of("--detach", "--wait", "--timeout"));
         }
-        if (verb.equals("wait")) {
+        if (verb.equals("wait") || WAITING_COMMANDS.contains(name)) {
             flags.add("--timeout");
         }
         return flags;

@@ -45,6 +45,15 @@ class SetupExampleIT {
                     .contains("line 5: unknown variable: ADMIN_KEY", "unknown variable: TEAM");
             assertThat(node.skep("--check", "swarm", "init").expect(2).err()).contains("only to a batch");
             node.skep(arguments(variables, "--check", "-f", file.toString())).expectSuccess();
+            node.skep(
+                            "--check",
+                            "--var=KEY=" + key,
+                            "--var=HOST2=root@host2",
+                            "--var=HOST3=root@host3",
+                            "--var=HOST4=root@host4",
+                            "-f",
+                            file.resolveSibling("hosts.skep").toString())
+                    .expectSuccess();
             assertThat(node.skep("info").out()).contains("inactive");
 
             node.skep(arguments(variables, "-f", file.toString())).expectSuccess();

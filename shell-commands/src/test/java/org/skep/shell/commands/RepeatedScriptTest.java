@@ -3,6 +3,7 @@ package org.skep.shell.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.skep.shell.commands.secret.SecretRm;
 import org.skep.shell.commands.service.ServiceCreate;
 import org.skep.shell.commands.service.ServiceRm;
 import org.skep.shell.commands.swarm.SwarmInit;
+import org.skep.shell.commands.swarm.SwarmJoin;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
@@ -159,8 +161,35 @@ class RepeatedScriptTest {
     void missingNameIsNotTakenForThePrefixOfAnId() {
         ObjectLookup<String> resolvesEveryPrefix = new ObjectLookup<>(reference -> "web", name -> name);
 
-        assertThat(resolvesEveryPrefix.exists("db")).isFalse();
-        assertThat(resolvesEveryPrefix.exists("web")).isTrue();
-        assertThat(resolvesEveryPrefix.exists("db3kq0z81xw7")).isTrue();
+        assertThat(resolvesEveryPrefix.exists("db", session)).isFalse();
+        assertThat(resolvesEveryPrefix.exists("web", session)).isTrue();
+        assertThat(resolvesEveryPrefix.exists("db3kq0z81xw7", session)).isTrue();
+        assertThat(session.stderr().lines()).singleElement().asString().startsWith("Warning: db was skipped");
+    }
+
+    @Test
+    void warnsAboutAShortPrefixOfAnId() {
+        control.nodes.add(Fakes.node("x7k2m9q4", "host9", false));
+
+        run(new NodeRm(control, new FakeFeatures()), "--if-exists x7k gone");
+
+        assertThat(session.stderr()).contains("x7k was skipped", "6 characters").doesNotContain("gone");
+        assertThat(control.nodes).anyMatch(node -> node.getId().equals("x7k2m9q4"));
+    }
+
+    @Test
+    void secondJoinChangesNothing() {
+        FakeSwarm swarm = new FakeSwarm();
+
+        assertThat(run(new SwarmJoin(swarm), "--if-not-exists --token t 10.0.0.2"))
+                .contains("already part of a swarm");
+        assertThat(session.stderr()).isEmpty();
+        run(new SwarmJoin(swarm), "--if-not-exists --token t 10.9.9.9");
+        assertThat(session.stderr()).contains("10.9.9.9:2377 is not one of its managers");
+        assertThat(swarm.admission).isNull();
+
+        run(new SwarmJoin(swarm.inactive()), "--if-not-exists --timeout 5m --token t 10.0.0.2");
+        assertThat(swarm.admission.manager().toString()).isEqualTo("10.0.0.2:2377");
+        assertThat(swarm.admission.timeout()).contains(Duration.ofMinutes(5));
     }
 }

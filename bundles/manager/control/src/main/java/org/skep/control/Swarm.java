@@ -1,6 +1,7 @@
 package org.skep.control;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.skep.api.node.Endpoint;
@@ -101,8 +102,18 @@ public interface Swarm {
      * The join request: the options of {@code swarm join}.
      *
      * @param token the join token, from {@code swarm join-token}
+     * @param timeout replaces the default time after which the join continues in the background
      */
-    record Admission(Endpoint manager, String token, Addresses addresses, NodeSpec.Availability availability) {
+    record Admission(
+            Endpoint manager,
+            String token,
+            Addresses addresses,
+            NodeSpec.Availability availability,
+            Optional<Duration> timeout) {
+        public Admission(Endpoint manager, String token, Addresses addresses, NodeSpec.Availability availability) {
+            this(manager, token, addresses, availability, Optional.empty());
+        }
+
         @Override
         public String toString() {
             return "Admission[" + manager + "]";

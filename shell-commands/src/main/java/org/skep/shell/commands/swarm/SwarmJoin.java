@@ -7,11 +7,13 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Secret;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StillRunning;
+import org.skep.api.command.TimeoutOption;
 import org.skep.api.node.Endpoint;
 import org.skep.control.Swarm;
 import org.skep.control.access.Needs;
@@ -52,6 +54,12 @@ public final class SwarmJoin implements ShellCommand {
             description = "Availability of the node: ${COMPLETION-CANDIDATES} (default active)")
     private NodeAvailability availability = NodeAvailability.ACTIVE;
 
+    @Mixin
+    private IfNotExistsOption ifNotExists = new IfNotExistsOption();
+
+    @Mixin
+    private TimeoutOption timeout = new TimeoutOption();
+
     private final Swarm swarm;
 
     @Activate
@@ -62,8 +70,20 @@ public final class SwarmJoin implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         String joinToken = token.equals("-") ? session.secret("Enter join token: ") : token;
+        Swarm.Status status = swarm.membership();
+        if (ifNotExists.isSet() && status.state() == Swarm.State.ACTIVE) {
+            // The node stores only the IP addresses of managers, so a host name cannot be compared.
+            if (manager.host().matches("[0-9.]+|.*:.*") && !status.managers().contains(manager)) {
+                session.err()
+                        .println("Warning: this node is part of a swarm, but " + manager
+                                + " is not one of its managers (see \"info\")");
+            }
+            return Outcome.text("This node (" + status.nodeId() + ") is already part of a swarm.");
+        }
+        Swarm.Admission request =
+                new Swarm.Admission(manager, joinToken, addresses.addresses(), availability.toSpec(), timeout.value());
         Swarm.Joined joined =
-                join(new Swarm.Admission(manager, joinToken, addresses.addresses(), availability.toSpec()));
+                timeout.callOrAbort("manager " + manager, "use 'info' to check the node's status", () -> join(request));
         if (joined.pending()) {
             throw SkepException.state(
                     ErrorCodes.JOIN_PENDING,

@@ -198,7 +198,8 @@ public record SwarmJoiner(
     }
 
     public Joined join(Admission joinOptions) throws InterruptedException {
-        long deadline = System.nanoTime() + timeouts.join().toNanos();
+        long deadline = System.nanoTime()
+                + joinOptions.timeout().orElse(timeouts.join()).toNanos();
         NodeIdentity identity;
         lifecycle.checkNotMember();
         lifecycle.membershipLock().lockInterruptibly();
