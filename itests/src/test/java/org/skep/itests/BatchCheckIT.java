@@ -36,7 +36,7 @@ class BatchCheckIT {
             service update --schedule-timezone Mars/Base --schedule @daily web => Mars/Base
             service create --mode global --replicas 2 busybox       => replicas
             service update --rollback --replicas 2 web              => cannot be combined
-            stack deploy --ref main shop                            => requires
+            stack deploy --git-secret key shop                      => requires
             node drain --timeout 1m self                            => requires --wait
             swarm init --if-not-exists --force-new-cluster          => cannot be combined
             swarm init --default-addr-pool 10.0.0.0/8,10.1.0.0/16   => overlap

@@ -1,5 +1,8 @@
 package org.skep.plugins.internal;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import org.osgi.framework.BundleException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -19,8 +22,10 @@ import org.skep.api.node.SwarmBundles;
 import org.skep.plugins.Plugins;
 
 /** Installs swarm plug-ins in the local framework, with the same checks as {@code bundle install}. */
-@Component
+@Component(immediate = true)
 public final class LocalSwarmBundles implements SwarmBundles {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalSwarmBundles.class);
 
     private final BundleContext context;
     private final BundleInstaller installer;
@@ -45,6 +50,28 @@ public final class LocalSwarmBundles implements SwarmBundles {
         this.installer = installer;
         this.diagnostics = diagnostics;
         files = new PluginFiles(config.stateDir());
+        removeUnfinished();
+    }
+
+    /**
+     * Removes the versions whose start had not ended when the daemon ended. The framework would start such a version
+     * next, without a timeout. The agent then installs the version that the swarm requires.
+     */
+    private void removeUnfinished() {
+        for (Bundle bundle : context.getBundles()) {
+            String name = bundle.getSymbolicName();
+            try {
+                if (files.isSwarmPlugin(bundle)
+                        && BundleStates.isStopped(bundle)
+                        && files.digest(name).isEmpty()) {
+                    LOG.warn("Removing {} {}, whose installation was interrupted", name, bundle.getVersion());
+                    bundle.uninstall();
+                    files.delete(name);
+                }
+            } catch (BundleException | SkepException e) {
+                LOG.warn("Cannot remove {} after an interrupted installation", name, e);
+            }
+        }
     }
 
     /** Checks that the jar can be installed as a swarm plug-in, without installing it. */
