@@ -1,8 +1,5 @@
 package org.skep.plugins.internal;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import org.osgi.framework.BundleException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -13,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -20,6 +18,8 @@ import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmBundles;
 import org.skep.plugins.Plugins;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Installs swarm plug-ins in the local framework, with the same checks as {@code bundle install}. */
 @Component(immediate = true)
