@@ -7,8 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -16,10 +18,14 @@ import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmBundles;
 import org.skep.plugins.Plugins;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Installs swarm plug-ins in the local framework, with the same checks as {@code bundle install}. */
-@Component
+@Component(immediate = true)
 public final class LocalSwarmBundles implements SwarmBundles {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalSwarmBundles.class);
 
     private final BundleContext context;
     private final BundleInstaller installer;
@@ -44,16 +50,35 @@ public final class LocalSwarmBundles implements SwarmBundles {
         this.installer = installer;
         this.diagnostics = diagnostics;
         files = new PluginFiles(config.stateDir());
+        removeUnfinished();
     }
 
     /**
-     * Checks that the jar can be installed as a swarm plug-in, without installing it. Waits for an installation in
-     * progress, which may replace the bundle.
+     * Removes the versions whose start had not ended when the daemon ended. The framework would start such a version
+     * next, without a timeout. The agent then installs the version that the swarm requires.
      */
+    private void removeUnfinished() {
+        for (Bundle bundle : context.getBundles()) {
+            String name = bundle.getSymbolicName();
+            try {
+                if (files.isSwarmPlugin(bundle)
+                        && BundleStates.isStopped(bundle)
+                        && files.digest(name).isEmpty()) {
+                    LOG.warn("Removing {} {}, whose installation was interrupted", name, bundle.getVersion());
+                    bundle.uninstall();
+                    files.delete(name);
+                }
+            } catch (BundleException | SkepException e) {
+                LOG.warn("Cannot remove {} after an interrupted installation", name, e);
+            }
+        }
+    }
+
+    /** Checks that the jar can be installed as a swarm plug-in, without installing it. */
     @Override
-    public synchronized Description check(String file, byte[] jar) {
+    public Description check(String file, byte[] jar) {
         BundleFile bundle = BundleFile.of(file, jar);
-        validate(bundle);
+        installer.locked(() -> validate(bundle));
         return new Description(bundle.name(), bundle.version().toString(), bundle.summary());
     }
 
@@ -115,20 +140,24 @@ public final class LocalSwarmBundles implements SwarmBundles {
 
     @Override
     public void bring(String digest, byte[] jar) throws InterruptedException {
-        bring(digest, jar, Plugins.START_TIMEOUT);
+        bring(digest, jar, Plugins.START_TIMEOUT, () -> false);
     }
 
     /** Installs the plug-in, or updates it if another version is installed. */
     @Override
-    public synchronized void bring(String digest, byte[] jar, Duration startTimeout) throws InterruptedException {
+    public synchronized void bring(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
+            throws InterruptedException {
         BundleFile file = BundleFile.of("the jar", jar);
+        if (cancelled.getAsBoolean()) {
+            throw BundleTasks.cancelled(file + " was not installed");
+        }
         FailedUpdate previousFailure = failedUpdates.get(file.name());
         if (previousFailure != null
                 && previousFailure.digest().equals(digest)
                 && (find(file.name()).isPresent() || installer.isBlocked(file.name()))) {
             throw previousFailure.reason();
         }
-        Optional<Bundle> existing = validate(file);
+        Optional<Bundle> existing = installer.locked(() -> validate(file));
         if (existing.filter(BundleStates::isRunning).isPresent()
                 && files.digest(file.name()).equals(digest)) {
             // The swarm has rolled back an update that this node had already undone.
@@ -138,25 +167,32 @@ public final class LocalSwarmBundles implements SwarmBundles {
         PreviousVersion previous = files.saveSwarmPlugin(file);
         if (existing.isPresent()) {
             try {
-                installer.update(existing.get(), file, previous, startTimeout);
+                installer.update(existing.get(), file, previous, startTimeout, cancelled);
             } catch (SkepException e) {
-                failedUpdates.put(file.name(), new FailedUpdate(digest, startTimeout, e));
+                recordFailure(file.name(), new FailedUpdate(digest, startTimeout, e));
                 throw e;
             }
         } else {
             try {
-                installer.install(file, PluginFiles.location(file.name()), startTimeout);
+                installer.install(file, PluginFiles.location(file.name()), startTimeout, cancelled);
             } catch (SkepException e) {
                 files.delete(file.name());
                 // Each further attempt would block another thread.
                 if (installer.isBlocked(file.name())) {
-                    failedUpdates.put(file.name(), new FailedUpdate(digest, startTimeout, e));
+                    recordFailure(file.name(), new FailedUpdate(digest, startTimeout, e));
                 }
                 throw e;
             }
         }
         files.markAsSwarmPlugin(file.name(), digest);
         failedUpdates.clear();
+    }
+
+    /** A cancelled version has not failed, so the swarm may request that version again. */
+    private void recordFailure(String name, FailedUpdate update) {
+        if (!update.reason().code().equals(BundleTasks.CANCELLED)) {
+            failedUpdates.put(name, update);
+        }
     }
 
     @Override
