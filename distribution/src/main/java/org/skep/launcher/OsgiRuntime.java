@@ -2,6 +2,7 @@ package org.skep.launcher;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.osgi.framework.wiring.BundleRevision;
+import org.skep.api.file.DurableFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,12 +101,36 @@ final class OsgiRuntime {
     }
 
     /**
+     * Restores the jars from before the changes that the daemon's end has interrupted. The framework would start the new
+     * version without a timeout. An empty file {@code <name>.previous} means that the plug-in was not installed.
+     */
+    private static void undoUnfinishedChanges(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.previous")) {
+            for (Path previous : files) {
+                Path jar = previous.resolveSibling(
+                        previous.getFileName().toString().replaceFirst("previous$", "jar"));
+                LOG.warn("Undoing the interrupted change of {}", jar);
+                if (Files.size(previous) == 0) {
+                    Files.deleteIfExists(jar);
+                } else {
+                    DurableFile.write(jar, Files.readAllBytes(previous));
+                }
+                DurableFile.delete(previous);
+            }
+        }
+    }
+
+    /**
      * Synchronizes the installed plug-ins with {@code bundles/<name>.jar} in the state directory, where {@code bundle
      * install} stores the plug-ins. The files take precedence over the cache. The OSGi bundle locations must be the
      * same as the locations that {@code bundle install} uses.
      */
     private void installPlugins(Path directory) throws IOException, BundleException {
         BundleContext context = framework.getBundleContext();
+        undoUnfinishedChanges(directory);
         List<Path> jars = jars(directory);
         for (Bundle installed : context.getBundles()) {
             if (installed.getLocation().startsWith(PLUGIN_PREFIX)
@@ -119,7 +145,6 @@ final class OsgiRuntime {
                     context.installBundle(PLUGIN_PREFIX + jar.getFileName(), content)
                             .start(Bundle.START_ACTIVATION_POLICY);
                 } else if (Files.getLastModifiedTime(jar).toMillis() > installed.getLastModified()) {
-                    // The daemon died after storing the new version, but before updating the bundle.
                     installed.update(content);
                 }
             } catch (BundleException e) {

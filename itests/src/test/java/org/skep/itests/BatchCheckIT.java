@@ -54,6 +54,9 @@ class BatchCheckIT {
                 directory.resolve("invalid.skep"),
                 cases.stream().map(parts -> parts[0]).toList());
         try (SkepNode node = SkepNode.started("batch-check")) {
+            // The node is in no swarm yet.
+            node.skepWithInput("volume ls -f dangling=true\nnetwork ls -f dangling=true\n", "--check", "-f", "-")
+                    .expectSuccess();
             List<String> checked = node.skep("--check", "-f", file.toString())
                     .expect(2)
                     .err()

@@ -1,15 +1,6 @@
 package org.skep.itests;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.jar.Attributes;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 
 /** Builds versions of a plug-in with the volume driver {@code faulty}, whose data is local. */
 public record FaultyPlugin(Path directory) {
@@ -22,7 +13,8 @@ public record FaultyPlugin(Path directory) {
      * @param fault {@code none}, {@code unnamed}, {@code waits}, {@code throws when used}, or a fault of {@link FaultyDriver}
      */
     public String jar(int version, String fault) {
-        return new ComponentJar(BUNDLE, version, "org.skep.api.node,org.skep.api.volume", FaultyDriver.class, component(fault))
+        return new ComponentJar(
+                        BUNDLE, version, "org.skep.api.node,org.skep.api.volume", FaultyDriver.class, component(fault))
                 .write(directory.resolve("faulty-" + version + ".jar"));
     }
 

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +73,8 @@ class GrowthIT {
                     .isGreaterThan(TOLERANCE);
             Map<String, Long> excess = new LinkedHashMap<>(small);
             for (int i = 0; i < MAX_ROUNDS && !excess.isEmpty(); i++) {
-                measureRound(excess::containsKey).forEach((command, reads) -> excess.put(command, reads - small.get(command)));
+                measureRound(excess::containsKey)
+                        .forEach((command, reads) -> excess.put(command, reads - small.get(command)));
                 excess.values().removeIf(reads -> reads <= TOLERANCE);
             }
             assertThat(excess)
@@ -97,7 +97,10 @@ class GrowthIT {
     private Map<String, Long> measureRound(Predicate<String> selected) throws IOException {
         round++;
         Map<String, Long> reads = new LinkedHashMap<>();
-        for (String line : read("commands.txt").lines().filter(text -> !text.startsWith("#")).toList()) {
+        for (String line : read("commands.txt")
+                .lines()
+                .filter(text -> !text.startsWith("#"))
+                .toList()) {
             String command = line.replace("@N@", Integer.toString(round)).replace("\\n", "\n");
             if (selected.test(line)) {
                 reads.put(line, measure(command));

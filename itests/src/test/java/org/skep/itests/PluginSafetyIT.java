@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -96,6 +97,42 @@ class PluginSafetyIT {
         assertThat(node.skep("plugin", "rm", "faulty").expect(0).err())
                 .contains("Volume driver faulty is used by service db.");
         node.skep("service", "rm", "db").expectSuccess();
+    }
+
+    private CompletableFuture<ProcessRunner.Result> startBlockedUpdate(int version) {
+        String jar = jar(version, "blocks");
+        CompletableFuture<ProcessRunner.Result> update =
+                CompletableFuture.supplyAsync(() -> node.skep("bundle", "update", "--timeout", "1h", BUNDLE, jar));
+        await("the update is blocked").atMost(TIMEOUT).until(() -> version().equals(version + ".0.0"));
+        return update;
+    }
+
+    @Test
+    void blockedBundleUpdateSurvivesNeitherItsReplacementNorARestart() {
+        node.skep("bundle", "install", jar(1, "none")).expectSuccess();
+        CompletableFuture<ProcessRunner.Result> replaced = startBlockedUpdate(2);
+        String third = jar(3, "none");
+
+        node.skep("bundle", "update", BUNDLE, third).expectSuccess();
+
+        assertThat(replaced.join().expect(1).err()).contains("no longer requested");
+        assertThat(node.stateDir().resolve("bundles/" + BUNDLE + ".jar")).hasSameBinaryContentAs(Path.of(third));
+
+        CompletableFuture<ProcessRunner.Result> interrupted = startBlockedUpdate(4);
+        node.kill();
+        node.start();
+
+        assertThat(interrupted.join().status()).isNotZero();
+        assertThat(version()).isEqualTo("3.0.0");
+
+        node.skep("bundle", "stop", BUNDLE).expectSuccess();
+        node.skep("bundle", "update", BUNDLE, jar(5, "ignores interrupts")).expectSuccess();
+        node.skep("bundle", "start", "--timeout", "1s", BUNDLE).expect(1);
+        node.skep("bundle", "start", "--timeout", "1s", BUNDLE).expect(1);
+        node.kill();
+        node.start();
+
+        node.skep("bundle", "uninstall", BUNDLE).expectSuccess();
     }
 
     @Test

@@ -19,6 +19,7 @@ public final class ReadsCommand implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        return Outcome.text(Long.toString((long) store.metrics().stream().mapToDouble(Metric::value).sum()));
+        return Outcome.text(Long.toString(
+                (long) store.metrics().stream().mapToDouble(Metric::value).sum()));
     }
 }

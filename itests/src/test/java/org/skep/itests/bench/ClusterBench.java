@@ -119,7 +119,8 @@ public final class ClusterBench extends MultiHostBench {
     private void measureIdle() {
         // Meanwhile, the managers write store.db, the JIT compiler ends its work, and unused threads end.
         pause(quick ? Duration.ofSeconds(15) : Duration.ofMinutes(5));
-        Map<String, List<VirtualHost>> roles = new TreeMap<>(Map.of("manager", hosts.all().subList(0, 3), "worker", List.of(hosts.get(4))));
+        Map<String, List<VirtualHost>> roles =
+                new TreeMap<>(Map.of("manager", hosts.all().subList(0, 3), "worker", List.of(hosts.get(4))));
         Map<String, Double> ticks = new HashMap<>();
         roles.forEach((role, members) -> ticks.put(role, mean(members, ClusterBench::cpuTicks)));
         int seconds = quick ? 5 : 60;
@@ -134,7 +135,12 @@ public final class ClusterBench extends MultiHostBench {
 
     /** Adds up the processes of each host, and returns the mean of the hosts. */
     private double mean(List<VirtualHost> members, ToLongFunction<Long> ofProcess) {
-        return members.stream().mapToLong(host -> orchestrator.processes(host).stream().mapToLong(ofProcess).sum()).average().orElseThrow();
+        return members.stream()
+                .mapToLong(host -> orchestrator.processes(host).stream()
+                        .mapToLong(ofProcess)
+                        .sum())
+                .average()
+                .orElseThrow();
     }
 
     private void measureWorkerFailure(VirtualHost first, VirtualHost worker) {

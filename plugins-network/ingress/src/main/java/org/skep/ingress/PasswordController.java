@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Component;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.Index;
@@ -25,9 +26,8 @@ import org.skep.ingress.route.Site;
 @Component(service = Controller.class)
 public final class PasswordController implements Controller {
 
-    private static final Index<Site> BY_SECRET = Index.of(site -> Site.routes(List.of(site))
-            .map(route -> route.options().authSecret())
-            .filter(name -> !name.isEmpty()));
+    private static final Index<Site> BY_SECRET =
+            Index.of(site -> secretsOf(site).flatMap(Site::secretKey));
 
     private final WorkQueue queue = new WorkQueue(this::affectedSecrets);
 
@@ -54,14 +54,16 @@ public final class PasswordController implements Controller {
     }
 
     private Collection<String> affectedSecrets(SwarmChanges changes) {
-        Set<String> secrets = new HashSet<>(changes.secretNames());
-        secrets.addAll(changes.resourceNames(Passwords.TYPE));
+        Set<String> secrets = new HashSet<>(changes.resourceNames(Passwords.TYPE));
+        changes.secretNames().stream()
+                .flatMap(secret -> spellingsInUse(changes.view(), secret))
+                .forEach(secrets::add);
         if (changes.complete()) {
             secretsByHost.clear();
         }
         for (String host : changes.resourceNames(Site.TYPE)) {
             List<String> current = changes.view().get(Site.TYPE, host).stream()
-                    .flatMap(BY_SECRET::keys)
+                    .flatMap(PasswordController::secretsOf)
                     .toList();
             secrets.addAll(current);
             secrets.addAll(secretsByHost.getOrDefault(host, List.of()));
@@ -70,9 +72,23 @@ public final class PasswordController implements Controller {
         return secrets;
     }
 
+    private static Stream<String> secretsOf(Site site) {
+        return Site.routes(List.of(site))
+                .map(route -> route.options().authSecret())
+                .filter(name -> !name.isEmpty());
+    }
+
+    /** Returns the secret's name as each route spells the name. */
+    private static Stream<String> spellingsInUse(SwarmView view, String secret) {
+        return Site.secretKey(secret)
+                .flatMap(view.resourcesBy(Site.TYPE, BY_SECRET)::get)
+                .flatMap(PasswordController::secretsOf)
+                .filter(secret::equalsIgnoreCase);
+    }
+
     private static void publish(Swarm swarm, SwarmView view, String secret) throws InterruptedException {
         Optional<Passwords> stored = view.get(Passwords.TYPE, secret);
-        if (view.resourcesBy(Site.TYPE, BY_SECRET).keys().contains(secret)) {
+        if (spellingsInUse(view, secret).anyMatch(secret::equals)) {
             String salt = stored.map(Passwords::salt)
                     .orElseGet(() -> UUID.randomUUID().toString());
             Passwords desired = Passwords.of(secret, view.secret(secret), salt);

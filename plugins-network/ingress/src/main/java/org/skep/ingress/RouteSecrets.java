@@ -35,7 +35,7 @@ public final class RouteSecrets implements SecretReferences {
             .flatMap(definition -> RouteTable.parse(definition).stream())
             .flatMap(route -> Stream.of(
                     route.options().authSecret(), route.tls().map(Tls::secret).orElse("")))
-            .filter(secret -> !secret.isEmpty()));
+            .flatMap(Site::secretKey));
 
     private final Swarm swarm;
 
@@ -57,10 +57,10 @@ public final class RouteSecrets implements SecretReferences {
     public Optional<Set<String>> findServices(String secret) {
         SwarmView view = swarm.localView();
         return Optional.of(Stream.concat(
-                        view.servicesBy(BY_SECRET).get(secret).map(ServiceInfo::name),
-                        view.resourcesBy(Site.TYPE, Site.BY_TLS_SECRET)
-                                .get(secret)
-                                .flatMap(site -> site.tlsDependents().stream()))
+                        Site.secretKey(secret)
+                                .flatMap(view.servicesBy(BY_SECRET)::get)
+                                .map(ServiceInfo::name),
+                        Site.withTlsSecret(view, secret).flatMap(site -> site.tlsDependents().stream()))
                 .collect(Collectors.toSet()));
     }
 

@@ -149,7 +149,8 @@ public final class SpecsInUse {
 
     /** Like {@link #required(View)}, for some services and all releases. */
     public static Stream<ServiceSpec> required(View view, Collection<Service> services) {
-        return Stream.concat(services.stream().flatMap(service -> required(view, service)), ofUnsuccessfulReleases(view));
+        return Stream.concat(
+                services.stream().flatMap(service -> required(view, service)), ofUnsuccessfulReleases(view));
     }
 
     /** Like {@link #required(View)}, for one service and no release. */

@@ -2,12 +2,14 @@ package org.skep.control;
 
 import static org.skep.control.LeaderStub.reference;
 
+import java.util.List;
 import java.util.OptionalLong;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Version;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.CreateServiceRequest;
+import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.control.RollbackServiceRequest;
 import org.skep.protocol.control.ServiceList;
 import org.skep.protocol.control.UpdateServiceRequest;
@@ -24,6 +26,15 @@ public final class Services extends ObjectReader<Service> {
                 ControlGrpc.getListServicesMethod(),
                 ServiceList::getServicesList,
                 ControlGrpc.getGetServiceMethod());
+    }
+
+    /** Returns the services of one stack, sorted by name. */
+    public List<Service> ofStack(String stack) {
+        ListRequest request = ListRequest.newBuilder().setStack(stack).build();
+        return api.list(ControlGrpc.getListServicesMethod(), request, ServiceList::getServicesList).stream()
+                // An older leader sends all services.
+                .filter(service -> stack.equals(Stacks.nameOf(service.getSpec().getAnnotations())))
+                .toList();
     }
 
     /** Validates the specification, resolves the network names, and stores the specification. */

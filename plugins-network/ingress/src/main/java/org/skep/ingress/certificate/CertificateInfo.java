@@ -50,7 +50,7 @@ public record CertificateInfo(
         SwarmView view = changes.view();
         Stream.concat(
                         Set.copyOf(hosts).stream().flatMap(view.resourcesBy(Site.TYPE, BY_WILDCARD)::get),
-                        changes.secretNames().stream().flatMap(view.resourcesBy(Site.TYPE, Site.BY_TLS_SECRET)::get))
+                        changes.secretNames().stream().flatMap(secret -> Site.withTlsSecret(view, secret)))
                 .forEach(site -> hosts.add(site.host()));
         hosts.addAll(changes.resourceNames(CertificateStatus.TYPE));
         return hosts;

@@ -1,6 +1,7 @@
 package org.skep.ingress.route;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.swarm.Index;
@@ -22,9 +23,8 @@ public record Site(String host, Tls tls, List<Binding> bindings, List<String> tl
     private static final Index<Site> BY_SERVICE =
             Index.of(site -> site.bindings().stream().map(Binding::serviceId));
 
-    /** The sites by the name of the secret that has their certificate. */
-    public static final Index<Site> BY_TLS_SECRET =
-            Index.of(site -> Stream.of(site.tls().secret()).filter(name -> !name.isEmpty()));
+    private static final Index<Site> BY_TLS_SECRET =
+            Index.of(site -> secretKey(site.tls().secret()));
 
     public Site {
         bindings = List.copyOf(bindings);
@@ -93,6 +93,16 @@ public record Site(String host, Tls tls, List<Binding> bindings, List<String> tl
     /** Returns the stored sites that have a route to the service. */
     public static Stream<Site> ofService(SwarmView view, String serviceId) {
         return view.resourcesBy(TYPE, BY_SERVICE).get(serviceId);
+    }
+
+    /** Returns the stored sites whose certificate comes from the secret. */
+    public static Stream<Site> withTlsSecret(SwarmView view, String secret) {
+        return secretKey(secret).flatMap(view.resourcesBy(TYPE, BY_TLS_SECRET)::get);
+    }
+
+    /** Returns the key of a secret in an index; none for an empty name. A route can spell the name in any case. */
+    public static Stream<String> secretKey(String name) {
+        return Stream.of(name.toLowerCase(Locale.ROOT)).filter(key -> !key.isEmpty());
     }
 
     public static Stream<Route> routes(List<Site> sites) {

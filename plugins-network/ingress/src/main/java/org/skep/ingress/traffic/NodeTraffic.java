@@ -52,7 +52,6 @@ public final class NodeTraffic implements Departure {
         }
     }
 
-    /** Old lines must also expire while there are no requests. */
     private synchronized void startTrimming() {
         if (!trimming) {
             trimming = true;

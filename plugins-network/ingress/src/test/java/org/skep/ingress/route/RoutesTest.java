@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -24,11 +25,13 @@ import org.skep.api.swarm.ReleaseInfo;
 import org.skep.api.swarm.SecretReferences.Use;
 import org.skep.api.swarm.SecretValue;
 import org.skep.api.swarm.Setting;
+import org.skep.api.swarm.SwarmChanges;
 import org.skep.api.swarm.TaskInfo;
 import org.skep.ingress.PasswordController;
 import org.skep.ingress.RouteController;
 import org.skep.ingress.RouteExtension;
 import org.skep.ingress.RouteSecrets;
+import org.skep.ingress.certificate.CertificateInfo;
 import org.skep.ingress.command.RouteMaintenance;
 import org.skep.ingress.command.RouteTargets;
 import org.skep.ingress.status.RouteStatus;
@@ -105,6 +108,23 @@ class RoutesTest {
 
         assertThat(served()).isEmpty();
         assertThat(ProxySettings.of(swarm.view())).isEmpty();
+    }
+
+    @Test
+    void followsASecretWhoseNameARouteSpellsInAnotherCase() {
+        swarm.start(new PasswordController());
+        swarm.setSecret("users", "ann:one\nbob:two");
+        swarm.deploy(routed("web", "a.test:80,auth=secret:Users,tls=secret:Cert"));
+        Passwords before = swarm.view().get(Passwords.TYPE, "Users").orElseThrow();
+        SwarmChanges start = swarm.view().changesSince(Optional.empty());
+
+        swarm.setSecret("users", "ann:one");
+        swarm.setSecret("cert", "text");
+
+        assertThat(swarm.view().get(Passwords.TYPE, "Users")).isPresent().isNotEqualTo(Optional.of(before));
+        assertThat(CertificateInfo.changed(swarm.view().changesSince(Optional.of(start.position()))))
+                .contains("a.test");
+        assertThat(new RouteSecrets(swarm.swarm()).findServices("users")).contains(Set.of("web"));
     }
 
     @Test

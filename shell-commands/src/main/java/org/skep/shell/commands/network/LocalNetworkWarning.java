@@ -6,9 +6,11 @@ import org.skep.api.command.Session;
 import org.skep.control.Control;
 import org.skep.docker.json.NetworkTree;
 import org.skep.protocol.Names;
+import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.shell.commands.ObjectLookup;
 
 /**
  * Warns when a service with several tasks uses a host-local network, on which tasks on different hosts cannot reach
@@ -30,8 +32,8 @@ public final class LocalNetworkWarning {
                         && attachedNetworks(service.getPreviousSpec()).containsAll(networks)) {
             return;
         }
-        String names = control.networks().list().stream()
-                .filter(network -> networks.contains(network.getId()))
+        String names = networks.stream()
+                .flatMap(id -> new ObjectLookup<Network>(control.networks()::get, Names::of).find(id).stream())
                 .filter(network -> NetworkTree.scope(network).equals("local") && !NetworkTree.builtin(network))
                 .map(Names::of)
                 .sorted()

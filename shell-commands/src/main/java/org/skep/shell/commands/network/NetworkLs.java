@@ -47,7 +47,7 @@ public final class NetworkLs implements ShellCommand {
     private ListOptions options = new ListOptions();
 
     @Mixin
-    private FilterOption filter = new FilterOption(() -> keys());
+    private FilterOption filter = new FilterOption(() -> keys(Set.of()));
 
     private final Control control;
 
@@ -58,7 +58,7 @@ public final class NetworkLs implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        Predicate<Network> matches = filter.toPredicate(keys());
+        Predicate<Network> matches = filter.toPredicate(keys(filter.has(DANGLING) ? usedNetworkIds() : Set.of()));
         List<Network> networks = control.networks().list().stream()
                 .filter(matches)
                 .sorted(Comparator.comparing(
@@ -93,8 +93,7 @@ public final class NetworkLs implements ShellCommand {
         return Outcome.table(columns, networks, options);
     }
 
-    private FilterKeys<Network> keys() {
-        Set<String> used = filter.has(DANGLING) ? usedNetworkIds() : Set.of();
+    private static FilterKeys<Network> keys(Set<String> used) {
         return new FilterKeys<Network>()
                 .flag(
                         DANGLING,

@@ -6,6 +6,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
@@ -68,12 +70,9 @@ public final class NetworkRm implements ShellCommand {
 
     /** Returns the references to remove, without any ingress network whose removal the user does not confirm. */
     private List<String> confirmIngressRemoval(List<String> selected, Session session) throws InterruptedException {
-        List<Network> ingress = control.networks().list().stream()
-                .filter(network -> network.getSpec().getIngress())
-                .toList();
         List<String> confirmed = new ArrayList<>();
         for (String reference : selected) {
-            if (ingress.stream().noneMatch(network -> matches(network, reference))
+            if (!isIngress(reference)
                     || new Confirmation(session)
                             .confirm("Without network " + reference
                                     + ", no service can publish ports through the routing mesh.")) {
@@ -83,8 +82,15 @@ public final class NetworkRm implements ShellCommand {
         return confirmed;
     }
 
-    private static boolean matches(Network network, String reference) {
-        return network.getSpec().getAnnotations().getName().equals(reference)
-                || network.getId().startsWith(reference);
+    private boolean isIngress(String reference) {
+        try {
+            return control.networks().get(reference).getSpec().getIngress();
+        } catch (SkepException e) {
+            if (e.code().equals(ErrorCodes.NOT_FOUND) || e.code().equals("AMBIGUOUS")) {
+                // The removal reports the error.
+                return false;
+            }
+            throw e;
+        }
     }
 }

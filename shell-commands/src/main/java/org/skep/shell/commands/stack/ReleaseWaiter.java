@@ -9,7 +9,6 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
 import org.skep.control.Control;
-import org.skep.control.Stacks;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.revision.StackRelease;
@@ -63,10 +62,7 @@ record ReleaseWaiter(Control control, InstantSource clock, Session session, Stri
     }
 
     private boolean hasCanariesToPromote() {
-        return control.services().list().stream()
-                .filter(service -> stack.equals(
-                        service.getSpec().getAnnotations().getLabelsMap().get(Stacks.LABEL)))
-                .anyMatch(CheckedUpdates::awaitsPromotion);
+        return control.services().ofStack(stack).stream().anyMatch(CheckedUpdates::awaitsPromotion);
     }
 
     private StackRelease awaitResult(long number, BooleanSupplier givesUp) throws InterruptedException {

@@ -219,9 +219,10 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
         ProjectProblems.warnAboutBuilds(loaded, session);
         Project project = DefaultNetwork.omitIfUnsupported(loaded, control, session);
         List<ServiceSpec> services = imageOptions.resolveImages(StackSpecs.services(project), control, session);
-        StackSpec spec = StackSpecs.of(project, StackImages.withSources(services, control, builds)).toBuilder()
-                .setRollbackOnFailure(rollsBack)
-                .build();
+        StackSpec spec =
+                StackSpecs.of(project, StackImages.withSources(project.name(), services, control, builds)).toBuilder()
+                        .setRollbackOnFailure(rollsBack)
+                        .build();
         // rehearse() is a dry run of the deploy.
         List<StackChange> changes = dryRun
                 ? control.stacks().rehearse(stack, spec, prune)

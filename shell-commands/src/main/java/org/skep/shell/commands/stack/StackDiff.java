@@ -89,7 +89,7 @@ public final class StackDiff implements ShellCommand {
         Project project =
                 DefaultNetwork.omitIfUnsupported(StackImages.keepBuiltImages(loadedProject, control), control, session);
         List<ServiceSpec> services = imageOptions.resolveImages(StackSpecs.services(project), control, session);
-        StackSpec spec = StackSpecs.of(project, StackImages.withSources(services, control, builds));
+        StackSpec spec = StackSpecs.of(project, StackImages.withSources(project.name(), services, control, builds));
         // rehearse() is a dry run of the deploy.
         List<StackChange> changes = control.stacks().rehearse(stack, spec, prune);
         return options.format().isEmpty() && !options.quiet()

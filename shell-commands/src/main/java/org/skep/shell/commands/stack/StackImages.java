@@ -79,7 +79,7 @@ public final class StackImages {
         if (buildable.isEmpty()) {
             return project;
         }
-        Map<String, ServiceSpec> deployed = deployed(control);
+        Map<String, ServiceSpec> deployed = deployed(project.name(), control);
         Map<String, String> kept = new TreeMap<>();
         Map<String, String> built = new HashMap<>();
         Map<String, ServiceSpec> builtSpecs = new HashMap<>();
@@ -144,13 +144,14 @@ public final class StackImages {
      * Replaces the tag {@code latest} of each built image with the image's source, so that every list of services,
      * tasks and revisions shows the version.
      */
-    static List<ServiceSpec> withSources(List<ServiceSpec> specs, Control control, List<SwarmBuilds> builds)
+    static List<ServiceSpec> withSources(
+            String stack, List<ServiceSpec> specs, Control control, List<SwarmBuilds> builds)
             throws InterruptedException {
         if (builds.isEmpty() || specs.stream().flatMap(StackImages::images).noneMatch(SwarmImageName::hasHost)) {
             return specs;
         }
         Map<SwarmImageName, String> sources = builds.get(0).sources();
-        Map<String, ServiceSpec> deployed = deployed(control);
+        Map<String, ServiceSpec> deployed = deployed(stack, control);
         return specs.stream()
                 .map(spec -> {
                     ServiceSpec current = deployed.getOrDefault(name(spec), ServiceSpec.getDefaultInstance());
@@ -176,9 +177,9 @@ public final class StackImages {
                 .orElse(image);
     }
 
-    private static Map<String, ServiceSpec> deployed(Control control) {
+    private static Map<String, ServiceSpec> deployed(String stack, Control control) {
         Map<String, ServiceSpec> deployed = new HashMap<>();
-        control.services().list().forEach(service -> deployed.put(name(service.getSpec()), service.getSpec()));
+        control.services().ofStack(stack).forEach(service -> deployed.put(name(service.getSpec()), service.getSpec()));
         return deployed;
     }
 

@@ -12,7 +12,6 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
-import org.skep.control.Stacks;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Service;
@@ -49,10 +48,7 @@ public final class StackServices implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        List<Service> services = control.services().list().stream()
-                .filter(service ->
-                        stack.equals(service.getSpec().getAnnotations().getLabelsOrDefault(Stacks.LABEL, "")))
-                .toList();
+        List<Service> services = control.services().ofStack(stack);
         if (services.isEmpty()) {
             session.err().println("Nothing found in stack: " + stack);
             session.err().flush();

@@ -56,7 +56,7 @@ public final class VolumeLs implements ShellCommand {
     private ListOptions options = new ListOptions();
 
     @Mixin
-    private FilterOption filter = new FilterOption(() -> filterKeys());
+    private FilterOption filter = new FilterOption(() -> filterKeys(Set.of()));
 
     private final Control control;
 
@@ -67,7 +67,7 @@ public final class VolumeLs implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        Predicate<Volume> matches = filter.toPredicate(filterKeys());
+        Predicate<Volume> matches = filter.toPredicate(filterKeys(filter.has(DANGLING) ? usedVolumeNames() : Set.of()));
         List<Volume> volumes = control.volumes().list().stream()
                 .filter(matches)
                 .sorted(Comparator.comparing(Names::of, new NaturalOrder()))
@@ -104,8 +104,7 @@ public final class VolumeLs implements ShellCommand {
         return names.size() > MAX_LISTED_NODES ? names.size() + " nodes" : String.join(", ", names);
     }
 
-    private FilterKeys<Volume> filterKeys() {
-        Set<String> used = filter.has(DANGLING) ? usedVolumeNames() : Set.of();
+    private static FilterKeys<Volume> filterKeys(Set<String> used) {
         return new FilterKeys<Volume>()
                 .flag(DANGLING, (volume, dangling) -> used.contains(Names.of(volume)) != dangling)
                 .key(

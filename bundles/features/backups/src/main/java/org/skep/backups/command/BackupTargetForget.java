@@ -92,7 +92,9 @@ public final class BackupTargetForget implements ShellCommand, Validatable {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         return timeout.callOrAbort(
-                "backup target " + name, "\"backup ls\" shows which backups remain", () -> forget(session));
+                "backup target " + name,
+                "see \"backup ls\" and \"volume snapshots\", and delete what remains with \"volume forget\"",
+                () -> forget(session));
     }
 
     private Outcome forget(Session session) throws InterruptedException {

@@ -275,6 +275,19 @@ class ReleaseScenariosTest {
     }
 
     @Test
+    void pruneKeepsTheSecretOfARouteThatAServiceRollbackRestores() throws InterruptedException {
+        deploy(
+                ADMIN,
+                ShopFiles.stack(FIRST.with(Key.AUTH, "shop_old")).addSecrets(ShopFiles.secret("shop_old", "ann:one")));
+        deploy(FIRST.with(Key.IMAGE, "good2"));
+        deploy(FIRST.with(Key.IMAGE, "good2"));
+
+        shop.rollBackWeb(ADMIN);
+
+        assertThat(shop.swarm.view().secrets().named("shop_old")).isPresent();
+    }
+
+    @Test
     void routeWithAMissingOrUnusableSecretIsRefused() {
         assertRefused("NOT_FOUND", "use the full name, shop_secret", () -> deploy(FIRST.with(Key.AUTH, "secret")));
         assertRefused("SECRET_UNUSABLE", "line 1", () -> deploy(FIRST.with(Key.AUTH, "shop_secret")));

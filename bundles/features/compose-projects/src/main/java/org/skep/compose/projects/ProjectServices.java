@@ -32,9 +32,7 @@ public record ProjectServices(Control control, String project) {
     static final String AUTO_REMOVE_LABEL = "com.docker.compose.oneoff.rm";
 
     List<Service> all() {
-        return control.services().list().stream()
-                .filter(service ->
-                        project.equals(service.getSpec().getAnnotations().getLabelsOrDefault(Stacks.LABEL, "")))
+        return control.services().ofStack(project).stream()
                 .sorted(Comparator.comparing(this::name))
                 .toList();
     }

@@ -38,7 +38,7 @@ public final class TagConditions implements ConditionSource {
     public List<Condition> conditions() {
         SwarmView view = swarm.localView();
         return tracker.conditions(view, swarm.now(), (name, found) -> {
-            FollowedTag.find(view, name).ifPresent(tag -> check(tag, found));
+            FollowedTag.find(view, name).filter(tag -> tag.name().equals(name)).ifPresent(tag -> check(tag, found));
             return Optional.empty();
         });
     }

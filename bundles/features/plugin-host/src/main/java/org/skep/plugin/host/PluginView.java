@@ -182,7 +182,13 @@ class PluginView implements SwarmView {
 
     @Override
     public Optional<BackupInfo> backup(String volume) {
-        return BackupInfos.of(view.volumes().named(volume).stream()).stream().findFirst();
+        return BackupInfos.of(view
+                        .volumes()
+                        .named(volume)
+                        .filter(found -> Names.of(found).equals(volume))
+                        .stream())
+                .stream()
+                .findFirst();
     }
 
     @Override

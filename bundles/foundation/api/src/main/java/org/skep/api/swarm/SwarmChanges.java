@@ -4,7 +4,8 @@ import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The objects that were created, changed or removed between two views. The sets may also have unchanged objects. Most
+ * The objects that were created, changed or removed between two views. The sets may also have unchanged objects, and
+ * objects outside the view's {@linkplain SwarmView#scope scope}. Most
  * plug-ins receive the changes through a {@link WorkQueue}.
  */
 @ProviderType
@@ -37,6 +38,7 @@ public interface SwarmChanges {
 
     Set<String> volumeNames();
 
+    /** Returns the names as they are stored. {@link SwarmView#secret} also finds a name in another case. */
     Set<String> secretNames();
 
     /** Returns the names of the stacks whose releases have changed. */

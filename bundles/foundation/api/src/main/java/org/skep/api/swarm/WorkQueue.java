@@ -24,7 +24,8 @@ import java.util.function.Function;
  * }</pre>
  *
  * <p>The first call processes all keys. A key stays pending until its work has returned, so the queue remains valid
- * after failures and leader changes. Not thread-safe.
+ * after failures and leader changes. The queue can miss the removal of an object if the changes are {@linkplain
+ * SwarmChanges#complete complete}, so also return the names of the resources that you store for each key. Not thread-safe.
  */
 public final class WorkQueue {
 

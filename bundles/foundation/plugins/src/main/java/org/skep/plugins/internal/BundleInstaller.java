@@ -287,9 +287,16 @@ public final class BundleInstaller {
         bundlesLock.unlock();
         try {
             tasks.run(bundle.getSymbolicName(), failure, timeout, GRACE_PERIOD, cancelled, () -> {
-                bundle.start(Bundle.START_ACTIVATION_POLICY);
+                // Only a start that has ended is repeated by the next daemon, which would wait without a timeout.
+                bundle.start(Bundle.START_ACTIVATION_POLICY | Bundle.START_TRANSIENT);
                 activator.finish();
             });
+            tasks.run(
+                    bundle.getSymbolicName(),
+                    failure,
+                    STOP_TIMEOUT,
+                    GRACE_PERIOD,
+                    () -> bundle.start(Bundle.START_ACTIVATION_POLICY));
         } finally {
             activator.abandon();
             bundlesLock.lock();
@@ -368,7 +375,12 @@ public final class BundleInstaller {
     /** Fails if a component fails. The bundle then stays started, because its other components may work. */
     List<String> start(Bundle bundle, Duration timeout) {
         return locked(() -> {
-            startComponents(bundle, Set.of(), timeout, () -> false);
+            try {
+                startComponents(bundle, Set.of(), timeout, () -> false);
+            } catch (SkepException e) {
+                // A bundle whose start is blocked must not look active.
+                throw BundleTasks.wasAborted(e) ? undo(bundle, e, () -> stopFailed(bundle, e)) : e;
+            }
             return report("started", bundle);
         });
     }
@@ -380,6 +392,11 @@ public final class BundleInstaller {
 
     interface Action<T, E extends Exception> {
         T run() throws E;
+    }
+
+    /** Runs a change, together with the change of its files, after all earlier changes have ended. */
+    synchronized <T> T exclusively(Action<T, InterruptedException> change) throws InterruptedException {
+        return change.run();
     }
 
     /** Runs the action while no other thread installs, replaces or uninstalls a bundle. */

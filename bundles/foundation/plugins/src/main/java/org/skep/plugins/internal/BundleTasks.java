@@ -83,7 +83,7 @@ final class BundleTasks {
     }
 
     static SkepException cancelled(String failure) {
-        return SkepException.state(CANCELLED, failure + ": the swarm no longer needs this version", "");
+        return SkepException.state(CANCELLED, failure + ": this version is no longer requested", "");
     }
 
     /** Returns whether the step did not end on its own. */

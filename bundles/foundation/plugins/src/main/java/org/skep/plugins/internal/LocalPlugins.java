@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -30,6 +33,7 @@ public final class LocalPlugins implements Plugins {
     private final BundleDiagnostics diagnostics;
     private final DeployDirectory deployDirectory;
     private final PluginFiles files;
+    private final Map<String, Object> latestRequests = new ConcurrentHashMap<>();
 
     @Activate
     public LocalPlugins(
@@ -61,16 +65,23 @@ public final class LocalPlugins implements Plugins {
     @Override
     public Change install(String file, byte[] jar, Duration timeout) {
         BundleFile bundle = BundleFile.of(file, jar);
-        return new PlannedChange(installer.planInstall(bundle), () -> {
+        return new PlannedChange(
+                installer.planInstall(bundle),
+                () -> installer.exclusively(() -> {
+                    installer.planInstall(bundle);
+                    files.delete(bundle.name());
+                    return files.change(bundle.name(), () -> saveAndInstall(bundle, timeout));
+                }));
+    }
+
+    private List<String> saveAndInstall(BundleFile bundle, Duration timeout) throws InterruptedException {
+        files.save(bundle);
+        try {
+            return installer.install(bundle, PluginFiles.location(bundle.name()), timeout, () -> false);
+        } catch (SkepException | InterruptedException e) {
             files.delete(bundle.name());
-            files.save(bundle);
-            try {
-                return installer.install(bundle, PluginFiles.location(bundle.name()), timeout, () -> false);
-            } catch (SkepException | InterruptedException e) {
-                files.delete(bundle.name());
-                throw e;
-            }
-        });
+            throw e;
+        }
     }
 
     @Override
@@ -92,13 +103,29 @@ public final class LocalPlugins implements Plugins {
             plan.add("it is part of Skep: the next Skep upgrade replaces it");
         }
         return new PlannedChange(plan, () -> {
-            if (origin == Origin.SKEP) {
-                // The bundle's location is the original jar in the distribution, so Bundle.update() without a stream
-                // rolls back to that jar.
-                return installer.update(bundle, replacement, Bundle::update, timeout, () -> false);
-            }
-            return installer.update(bundle, replacement, files.save(replacement), timeout, () -> false);
+            String name = replacement.name();
+            BooleanSupplier superseded = request(name);
+            return installer.exclusively(() -> {
+                // An update that has failed meanwhile may have given the bundle another ID.
+                Bundle current = find(name);
+                if (origin == Origin.SKEP) {
+                    // The bundle's location is the original jar in the distribution, so Bundle.update() without a
+                    // stream
+                    // rolls back to that jar.
+                    return installer.update(current, replacement, Bundle::update, timeout, superseded);
+                }
+                return files.change(
+                        name,
+                        () -> installer.update(current, replacement, files.save(replacement), timeout, superseded));
+            });
         });
+    }
+
+    /** Cancels the start of the bundle's earlier update. Returns whether a later request has done the same. */
+    private BooleanSupplier request(String name) {
+        Object request = new Object();
+        latestRequests.put(name, request);
+        return () -> latestRequests.get(name) != request;
     }
 
     @Override
@@ -140,8 +167,14 @@ public final class LocalPlugins implements Plugins {
                     "use bundle stop to stop it");
         }
         return new PlannedChange(installer.planUninstall(bundle), () -> {
-            files.delete(bundle.getSymbolicName());
-            return installer.uninstall(bundle);
+            String name = bundle.getSymbolicName();
+            request(name);
+            return installer.exclusively(() -> {
+                Bundle current = find(name);
+                files.delete(name);
+                latestRequests.remove(name);
+                return installer.uninstall(current);
+            });
         });
     }
 

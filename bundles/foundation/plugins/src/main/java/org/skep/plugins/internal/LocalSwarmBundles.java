@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.BundleException;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -18,14 +17,10 @@ import org.skep.api.SkepException;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmBundles;
 import org.skep.plugins.Plugins;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Installs swarm plug-ins in the local framework, with the same checks as {@code bundle install}. */
-@Component(immediate = true)
+@Component
 public final class LocalSwarmBundles implements SwarmBundles {
-
-    private static final Logger LOG = LoggerFactory.getLogger(LocalSwarmBundles.class);
 
     private final BundleContext context;
     private final BundleInstaller installer;
@@ -50,28 +45,6 @@ public final class LocalSwarmBundles implements SwarmBundles {
         this.installer = installer;
         this.diagnostics = diagnostics;
         files = new PluginFiles(config.stateDir());
-        removeUnfinished();
-    }
-
-    /**
-     * Removes the versions whose start had not ended when the daemon ended. The framework would start such a version
-     * next, without a timeout. The agent then installs the version that the swarm requires.
-     */
-    private void removeUnfinished() {
-        for (Bundle bundle : context.getBundles()) {
-            String name = bundle.getSymbolicName();
-            try {
-                if (files.isSwarmPlugin(bundle)
-                        && BundleStates.isStopped(bundle)
-                        && files.digest(name).isEmpty()) {
-                    LOG.warn("Removing {} {}, whose installation was interrupted", name, bundle.getVersion());
-                    bundle.uninstall();
-                    files.delete(name);
-                }
-            } catch (BundleException | SkepException e) {
-                LOG.warn("Cannot remove {} after an interrupted installation", name, e);
-            }
-        }
     }
 
     /** Checks that the jar can be installed as a swarm plug-in, without installing it. */
@@ -164,6 +137,15 @@ public final class LocalSwarmBundles implements SwarmBundles {
             failedUpdates.remove(file.name());
             return;
         }
+        files.change(file.name(), () -> {
+            replace(existing, file, digest, startTimeout, cancelled);
+            return file;
+        });
+    }
+
+    private void replace(
+            Optional<Bundle> existing, BundleFile file, String digest, Duration startTimeout, BooleanSupplier cancelled)
+            throws InterruptedException {
         PreviousVersion previous = files.saveSwarmPlugin(file);
         if (existing.isPresent()) {
             try {

@@ -57,6 +57,40 @@ final class PluginFiles {
         }
     }
 
+    /**
+     * Runs a change of a plug-in. Meanwhile, {@code <symbolic name>.previous} has the old jar, or is empty if there is
+     * none. If the daemon ends first, the launcher restores that jar, because the new version may block its start.
+     */
+    <T> T change(String name, BundleInstaller.Action<T, InterruptedException> change) throws InterruptedException {
+        Path previous = directory.resolve(name + ".previous");
+        try {
+            write(previous, Files.exists(file(name)) ? Files.readAllBytes(file(name)) : new byte[0]);
+            try {
+                return change.run();
+            } finally {
+                deleteDurably(previous);
+            }
+        } catch (IOException e) {
+            throw SkepException.resource(
+                    "BUNDLE_NOT_SAVED",
+                    "cannot keep the previous version in " + previous + ": " + IoReasons.of(e),
+                    "",
+                    e);
+        }
+    }
+
+    /** An interrupt would close the channel that syncs the directory. */
+    private static void deleteDurably(Path file) throws IOException {
+        boolean interrupted = Thread.interrupted();
+        try {
+            DurableFile.delete(file);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
     /** Durably stores the jar, replacing any earlier version. */
     PreviousVersion save(BundleFile bundle) {
         return save(bundle, Optional.empty());

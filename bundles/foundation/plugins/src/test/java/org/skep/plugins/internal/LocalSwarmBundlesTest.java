@@ -10,7 +10,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
@@ -163,21 +162,5 @@ class LocalSwarmBundlesTest {
                 .hasMessageContaining("version 1.0.0");
         bundles.remove("a");
         assertThat(framework.bundle("a").getVersion()).hasToString("1.0.0");
-    }
-
-    @Test
-    void restartRemovesAVersionWhoseStartHadNotEnded() throws Exception {
-        bundles.bring("one", jar("1.0.0"));
-        bundles.bring("other", TestJar.of("b", "1.0.0").bytes());
-        new PluginFiles(stateDir).saveSwarmPlugin(BundleFile.of("a.jar", jar("2.0.0")));
-        // The daemon's own bundles start before the plug-ins.
-        framework.bundle("a").stop(Bundle.STOP_TRANSIENT);
-        framework.bundle("b").stop(Bundle.STOP_TRANSIENT);
-
-        SwarmBundles restarted = new LocalSwarmBundles(
-                framework.context(), framework.config(), framework.installer(), framework.diagnosis());
-
-        assertThat(restarted.present()).containsOnlyKeys("b");
-        assertThat(stateDir.resolve("bundles/a.jar")).doesNotExist();
     }
 }

@@ -73,7 +73,7 @@ final class LocalConnection implements Runnable {
             } finally {
                 session.requestExit();
                 sender.close();
-                in.end();
+                in.disconnect();
                 worker.interrupt();
             }
         } catch (EOFException | AsynchronousCloseException e) {

@@ -18,6 +18,7 @@ final class OnDemandStdin extends InputStream {
     private int position;
     private boolean requested;
     private boolean ended;
+    private volatile boolean disconnected;
 
     OnDemandStdin(FrameSender sender) {
         this.sender = sender;
@@ -30,8 +31,9 @@ final class OnDemandStdin extends InputStream {
         }
     }
 
-    /** Signals the end of input. */
-    void end() {
+    /** Makes reads fail, because the input of a client that has disconnected may be incomplete. */
+    void disconnect() {
+        disconnected = true;
         responses.offer(END_OF_INPUT);
     }
 
@@ -64,12 +66,15 @@ final class OnDemandStdin extends InputStream {
             requested = true;
         }
         try {
-            content = responses.take();
+            content = disconnected ? END_OF_INPUT : responses.take();
         } catch (InterruptedException e) {
             throw new InterruptedIOException("interrupted while waiting for client input");
         }
         requested = false;
         position = 0;
+        if (disconnected && content.length == 0) {
+            throw new InterruptedIOException("the client has disconnected");
+        }
         ended = content.length == 0;
     }
 

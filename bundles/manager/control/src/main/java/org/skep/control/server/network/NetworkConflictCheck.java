@@ -95,7 +95,6 @@ final class NetworkConflictCheck {
         }
     }
 
-    /** Returns the network that carries routing mesh traffic. */
     static List<String> subnets(Network network) {
         return Stream.of(network.getSpec().getIpam(), network.getIpam())
                 .flatMap(ipam -> ipam.getConfigsList().stream().map(IPAMConfig::getSubnet))

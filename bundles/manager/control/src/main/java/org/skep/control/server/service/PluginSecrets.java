@@ -69,7 +69,7 @@ public record PluginSecrets(PluginServices<SecretReferences> plugins) {
             if (!stored(view, secret).equals(Optional.of(content))) {
                 call(references -> {
                     boolean stillUsed =
-                            uses(references, specs).anyMatch(use -> use.secret().equals(secret));
+                            uses(references, specs).anyMatch(use -> use.secret().equalsIgnoreCase(secret));
                     Specs remaining = services -> Stream.concat(
                             specs.stream(),
                             SpecsInUse.required(view, services)
@@ -174,7 +174,10 @@ public record PluginSecrets(PluginServices<SecretReferences> plugins) {
         return Stream.concat(
                         references.ofResources().stream(),
                         uses(references, specs.apply(services).toList()))
-                .filter(use -> secrets.contains(use.secret()));
+                // The store ignores the case of names.
+                .flatMap(use -> secrets.stream()
+                        .filter(use.secret()::equalsIgnoreCase)
+                        .map(name -> new Use(name, use.user(), use.problem())));
     }
 
     private static Stream<Use> uses(SecretReferences references, List<ServiceSpec> specs) {

@@ -85,7 +85,7 @@ public final class ServiceOperations implements ControlMethods {
 
     @Override
     public void register(MethodBindings api) {
-        api.addList(ControlGrpc.getListServicesMethod(), call -> list(), part -> ServiceList.newBuilder()
+        api.addList(ControlGrpc.getListServicesMethod(), call -> list(call.getStack()), part -> ServiceList.newBuilder()
                 .addAllServices(part)
                 .build());
         api.addUnary(ControlGrpc.getGetServiceMethod(), call -> get(call.getReference()));
@@ -116,7 +116,13 @@ public final class ServiceOperations implements ControlMethods {
     }
 
     public List<Service> list() {
-        return store.view().services().all().stream()
+        return list("");
+    }
+
+    /** @param stack empty for all services */
+    private List<Service> list(String stack) {
+        View view = store.view();
+        return (stack.isEmpty() ? view.services().all().stream() : new Dependents(view).ofStack(stack))
                 .sorted(Comparator.comparing(Names::of))
                 .toList();
     }

@@ -79,9 +79,9 @@ final class ServicesAfterChange {
         Indexed<ServiceDefinition> changed = writtenByIndex.computeIfAbsent(index, first -> index.on(written));
         Indexed<ServiceDefinition> ofReleases = index.on(ofReleases().toList());
         return new Indexed<>(
-                new KeyUnion(stored.keys(), List.of(changed.keys(), ofReleases.keys())),
-                key -> Stream.concat(
-                                unchanged(stored.get(key)).filter(service -> index.keys(service).anyMatch(key::equals)),
+                new KeyUnion(stored.keys(), List.of(changed.keys(), ofReleases.keys())), key -> Stream.concat(
+                                unchanged(stored.get(key))
+                                        .filter(service -> index.keys(service).anyMatch(key::equals)),
                                 Stream.concat(ofReleases.get(key), changed.get(key)))
                         .distinct());
     }

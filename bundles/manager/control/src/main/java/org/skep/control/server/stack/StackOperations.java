@@ -202,8 +202,11 @@ public final class StackOperations implements ControlMethods {
                             .users(
                                     view,
                                     Set.copyOf(unused),
-                                    services -> Stream.concat(
-                                            StackPruner.keptSpecs(view, services), written.getServicesList().stream())))
+                                    // Plug-ins cannot find the services whose previous specification uses a secret.
+                                    found -> Stream.concat(
+                                            StackPruner.keptSpecs(
+                                                    view, view.services().all()),
+                                            written.getServicesList().stream())))
                     .ifPresentOrElse(users -> unused.removeAll(users.keySet()), unused::clear);
         }
         return key -> key.noun().equals("secret") ? unused.contains(key.name()) : removed.test(key);
