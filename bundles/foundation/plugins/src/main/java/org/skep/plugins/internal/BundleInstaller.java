@@ -287,16 +287,9 @@ public final class BundleInstaller {
         bundlesLock.unlock();
         try {
             tasks.run(bundle.getSymbolicName(), failure, timeout, GRACE_PERIOD, cancelled, () -> {
-                // Only a start that has ended is repeated by the next daemon, which would wait without a timeout.
                 bundle.start(Bundle.START_ACTIVATION_POLICY | Bundle.START_TRANSIENT);
                 activator.finish();
             });
-            tasks.run(
-                    bundle.getSymbolicName(),
-                    failure,
-                    STOP_TIMEOUT,
-                    GRACE_PERIOD,
-                    () -> bundle.start(Bundle.START_ACTIVATION_POLICY));
         } finally {
             activator.abandon();
             bundlesLock.lock();
@@ -312,6 +305,15 @@ public final class BundleInstaller {
                 .or(() -> declared.findLost(drivers)
                         .map(driver -> "the " + driver + " is not available: "
                                 + String.join("; ", diagnostics.diagnose(bundle))));
+        // The next daemon repeats a persistent start without a timeout, so a start that may block stays transient.
+        if (problem.isEmpty() || !tasks.isBlocked(bundle.getSymbolicName())) {
+            tasks.run(
+                    bundle.getSymbolicName(),
+                    failure,
+                    STOP_TIMEOUT,
+                    GRACE_PERIOD,
+                    () -> bundle.start(Bundle.START_ACTIVATION_POLICY));
+        }
         if (problem.isPresent()) {
             throw SkepException.external(
                     "BUNDLE_REFUSED", failure + ": " + problem.get().replace(" failed to start: ", ": "), "", null);
