@@ -20,16 +20,17 @@ class HeartbeatControllerTest {
             swarm.start(new HeartbeatController(new HttpSender()));
             swarm.set(AlertSettings.HEARTBEAT_URL, receiver.url().reveal());
 
-            swarm.advance(Duration.ofSeconds(90));
             assertThat(receiver.requests()).hasSize(1);
+            swarm.advance(Duration.ofSeconds(90));
+            assertThat(receiver.requests()).hasSize(2);
             receiver.respond(500, Map.of());
             swarm.advance(Duration.ofMinutes(1));
             swarm.advance(Duration.ofMinutes(1));
-            assertThat(receiver.requests()).hasSize(3);
+            assertThat(receiver.requests()).hasSize(4);
 
             swarm.loseLeader();
             swarm.advance(Duration.ofMinutes(5));
-            assertThat(receiver.requests()).hasSize(3);
+            assertThat(receiver.requests()).hasSize(4);
             assertThat(swarm.failures()).isEmpty();
         }
     }

@@ -1,5 +1,5 @@
 /** Conditions and notification channels that plug-ins add to the alerts plug-in. */
-@Version("0.2.0")
+@Version("0.3.0")
 @Export
 package org.skep.api.alert;
 
