@@ -94,7 +94,7 @@ class SwarmConditionsTest {
         BackupInfo backup = new BackupInfo(
                 "data", Optional.empty(), "@daily", "", Optional.of(nextDue), activeSince, Optional.empty(), failure);
         ConditionList conditions = new ConditionList(swarm.view());
-        BackupConditions.check(backup, swarm.now(), conditions);
+        BackupConditions.check(backup, swarm.now(), conditions::add);
         return names(conditions.toList());
     }
 
