@@ -161,6 +161,7 @@ record ImageCatalog(Swarm swarm, Supplier<List<ImageUse>> uses) {
                     || !includeTagged && !catalog.tags(manifest).isEmpty());
             if (!dryRun) {
                 unused.forEach(manifest -> delete(tx, catalog, manifest));
+                BuildCatalog.removeOrphans(tx);
             }
             return catalog.describe(unused);
         });

@@ -60,6 +60,20 @@ class BuildCatalogTest extends ImageStoreFixture {
     }
 
     @Test
+    void pruneRemovesTheRecordsOfABuildWithItsImage() throws InterruptedException {
+        SwarmImageName image = push("web", bytes("one"));
+        publish(image, COMMIT);
+        builds.save(new StoredBuild("shop", "a", Map.of("web", image.digest()), List.of(), Map.of()));
+        catalog.prune(true, true);
+        assertThat(builds.find("shop", "a")).isPresent();
+
+        catalog.prune(true, false);
+
+        assertThat(builds.find("shop", "a")).isEmpty();
+        assertThat(builds.sources()).isEmpty();
+    }
+
+    @Test
     void pruneKeepsReservedRepositoriesUntilTheReservationEndsOrExpires() throws InterruptedException {
         builds.reserve(Set.of("abandoned"));
         push("abandoned", bytes("one"));
