@@ -12,10 +12,11 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
 /** A bundle with one component, whose class comes from the tests. */
-record ComponentJar(String symbolicName, int version, String imports, Class<?> implementation, String descriptor) {
+public record ComponentJar(
+        String symbolicName, int version, String imports, Class<?> implementation, String descriptor) {
 
     /** Returns the path of the new jar. */
-    String write(Path jar) {
+    public String write(Path jar) {
         Manifest manifest = new Manifest();
         Attributes headers = manifest.getMainAttributes();
         headers.putValue("Manifest-Version", "1.0");
