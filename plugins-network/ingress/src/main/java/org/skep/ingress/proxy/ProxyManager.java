@@ -237,7 +237,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         }
     }
 
-    /** The checks end by themselves if this node runs no proxy. */
+    /** {@link #check} cancels the timer if this node runs no proxy. */
     private void startChecks() {
         if (checks.isEmpty() && !thread.isShutdown()) {
             long interval = CHECK_INTERVAL.toMillis();

@@ -110,8 +110,7 @@ public final class LocalPlugins implements Plugins {
                 Bundle current = find(name);
                 if (origin == Origin.SKEP) {
                     // The bundle's location is the original jar in the distribution, so Bundle.update() without a
-                    // stream
-                    // rolls back to that jar.
+                    // stream rolls back to that jar.
                     return installer.update(current, replacement, Bundle::update, timeout, superseded);
                 }
                 return files.change(
@@ -121,7 +120,11 @@ public final class LocalPlugins implements Plugins {
         });
     }
 
-    /** Cancels the start of the bundle's earlier update. Returns whether a later request has done the same. */
+    /**
+     * Cancels the start of the bundle's earlier update.
+     *
+     * @return reports whether a later request has cancelled this request
+     */
     private BooleanSupplier request(String name) {
         Object request = new Object();
         latestRequests.put(name, request);
