@@ -338,27 +338,28 @@ final class LocalVersions implements SkepVersions {
         }
     }
 
-    /**
-     * Extracts the archive with tar. If tar fails, its error output is reported as the reason, instead of the broken
-     * pipe that the failure causes.
-     */
+    /** Saves the archive first, because its digest is checked only after the last byte. */
     private void extract(Archive archive, Path target) throws IOException, InterruptedException {
-        Process tar = new ProcessBuilder(
-                        "tar", "-xz", "-f", "-", "-C", target.toString(), "--strip-components=1", "--no-same-owner")
-                .redirectOutput(Redirect.DISCARD)
-                .start();
-        CompletableFuture<String> errorOutput = CompletableFuture.supplyAsync(() -> firstLine(tar.errorReader()));
+        Path file = directory.resolve("new.tar.gz");
         try {
-            try (OutputStream in = tar.getOutputStream()) {
-                archive.writeTo(in);
-            } catch (IOException e) {
-                LOG.debug("tar closed its input", e);
+            try (OutputStream out = Files.newOutputStream(file)) {
+                archive.writeTo(out);
             }
-            if (tar.waitFor() != 0) {
-                throw invalid("it cannot be unpacked: " + errorOutput.join());
+            Process tar = new ProcessBuilder(
+                            "tar", "-xz", "-f", "-", "-C", target.toString(), "--strip-components=1", "--no-same-owner")
+                    .redirectInput(file.toFile())
+                    .redirectOutput(Redirect.DISCARD)
+                    .start();
+            try {
+                String error = firstLine(tar.errorReader());
+                if (tar.waitFor() != 0) {
+                    throw invalid("it cannot be unpacked: " + error);
+                }
+            } finally {
+                tar.destroy();
             }
         } finally {
-            tar.destroy();
+            Files.deleteIfExists(file);
         }
     }
 

@@ -280,6 +280,23 @@ class LocalVersionsTest {
         assertThat(running(installed).featureLevel("2.0.0")).isEqualTo(7);
     }
 
+    /** tar ends at the end-of-archive marker, and does not read the data that follows. */
+    @Test
+    void runsNothingFromArchiveWhoseDigestIsWrong() throws Exception {
+        Path marker = temp.resolve("ran");
+        home("forged", "9.0.0", "touch " + marker + "; echo skepd 9.0.0");
+        Path archive = temp.resolve("archive");
+        run("sh", "-c", "cd " + temp + " && (tar -c forged; head -c 4M /dev/urandom) | gzip -1 >" + archive);
+
+        assertThatThrownBy(() -> running(installed).unpack("digest", NO_SIGNATURE, out -> {
+                    Files.copy(archive, out);
+                    throw SkepException.external("FILE_DAMAGED", "wrong digest", "", null);
+                }))
+                .hasMessageContaining("wrong digest");
+        assertThat(marker).doesNotExist();
+        assertThat(state.resolve("versions")).isEmptyDirectory();
+    }
+
     @Test
     void rejectsUnusableArchiveAndCleansUp() throws Exception {
         LocalVersions versions = running(installed);
