@@ -1,9 +1,14 @@
 package org.skep.agent.plugin;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.osgi.service.component.ComponentContext;
@@ -16,6 +21,7 @@ import org.skep.api.swarm.NodeResources;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.Watch;
+import org.skep.protocol.extension.PluginResource;
 import org.skep.protocol.extension.PluginResources;
 import org.skep.store.loop.Loop;
 import org.skep.store.loop.Loops;
@@ -79,6 +85,10 @@ public final class BundleNodeResources implements NodeResources {
         private final Loop loop = loops.open("skep-resources-" + owner);
         private final AtomicBoolean scheduled = new AtomicBoolean();
 
+        // Only the loop uses these fields. A change that cannot be decoded stays pending, until a later change replaces it.
+        private final Map<String, Optional<PluginResource>> pending = new HashMap<>();
+        private final SortedMap<String, Resource<T>> decoded = new TreeMap<>();
+
         ResourceWatch(ResourceType<T> type, Consumer<List<Resource<T>>> listener) {
             this.type = type;
             this.listener = listener;
@@ -95,9 +105,11 @@ public final class BundleNodeResources implements NodeResources {
         private void deliver() {
             scheduled.set(false);
             try {
-                listener.accept(cache.list(subscription.prefix()).stream()
-                        .map(resource -> PluginResources.decode(resource, type))
-                        .toList());
+                pending.putAll(cache.takeChanges(subscription));
+                pending.forEach((id, change) -> change.ifPresentOrElse(
+                        resource -> decoded.put(id, PluginResources.decode(resource, type)), () -> decoded.remove(id)));
+                pending.clear();
+                listener.accept(List.copyOf(decoded.values()));
             } catch (RuntimeException | Error e) {
                 LOG.error("A watch of plug-in {} failed", owner, e);
             }

@@ -1,8 +1,14 @@
 package org.skep.agent.plugin;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.osgi.service.component.annotations.Component;
 import org.skep.protocol.AssignmentChange;
@@ -13,43 +19,51 @@ import org.skep.protocol.extension.PluginResource;
 @Component(service = NodeResourceCache.class)
 public final class NodeResourceCache {
 
-    private final NavigableMap<String, PluginResource> resources = new TreeMap<>();
+    private final Map<String, PluginResource> resources = new HashMap<>();
     private final List<Subscription> subscriptions = new ArrayList<>();
     private boolean received;
 
-    /** @param onChange called while the cache is locked, so it must not block */
-    record Subscription(String prefix, Runnable onChange) {}
+    /** Collects the IDs of the changed resources that start with a prefix. */
+    static final class Subscription {
+        private final String prefix;
+        private final Runnable onChange;
+        private final Set<String> changedIds = new HashSet<>();
+
+        /** @param onChange called while the cache is locked, so it must not block */
+        Subscription(String prefix, Runnable onChange) {
+            this.prefix = prefix;
+            this.onChange = onChange;
+        }
+
+        private void report(Collection<String> ids, boolean evenIfNone) {
+            List<String> matching = ids.stream().filter(id -> id.startsWith(prefix)).toList();
+            changedIds.addAll(matching);
+            if (evenIfNone || !matching.isEmpty()) {
+                onChange.run();
+            }
+        }
+    }
 
     public synchronized void update(AssignmentsMessage message) {
         boolean complete = message.getType() == AssignmentsMessage.Type.COMPLETE;
-        List<AssignmentChange> changes = message.getChangesList().stream()
-                .filter(change -> change.getAssignment().hasPluginResource())
-                .toList();
-        if (!complete && changes.isEmpty()) {
-            return;
+        Set<String> missing = complete ? new HashSet<>(resources.keySet()) : new HashSet<>();
+        List<String> changed = new ArrayList<>();
+        for (AssignmentChange change : message.getChangesList()) {
+            if (change.getAssignment().hasPluginResource()) {
+                PluginResource resource = change.getAssignment().getPluginResource();
+                missing.remove(resource.getId());
+                if (change.getAction() == AssignmentChange.AssignmentAction.REMOVE
+                        ? resources.remove(resource.getId()) != null
+                        : !resource.equals(resources.put(resource.getId(), resource))) {
+                    changed.add(resource.getId());
+                }
+            }
         }
-        List<List<PluginResource>> before = subscriptions.stream()
-                .map(subscription -> list(subscription.prefix()))
-                .toList();
+        missing.forEach(resources::remove);
+        changed.addAll(missing);
         boolean first = complete && !received;
-        if (complete) {
-            resources.clear();
-            received = true;
-        }
-        for (AssignmentChange change : changes) {
-            PluginResource resource = change.getAssignment().getPluginResource();
-            if (change.getAction() == AssignmentChange.AssignmentAction.REMOVE) {
-                resources.remove(resource.getId());
-            } else {
-                resources.put(resource.getId(), resource);
-            }
-        }
-        for (int i = 0; i < subscriptions.size(); i++) {
-            Subscription subscription = subscriptions.get(i);
-            if (first || !list(subscription.prefix()).equals(before.get(i))) {
-                subscription.onChange().run();
-            }
-        }
+        received |= complete;
+        subscriptions.forEach(subscription -> subscription.report(changed, first));
     }
 
     /** Removes all resources, because the node has left its swarm. */
@@ -59,17 +73,17 @@ public final class NodeResourceCache {
                 .build());
     }
 
-    synchronized List<PluginResource> list(String prefix) {
-        return resources.tailMap(prefix, true).values().stream()
-                .takeWhile(resource -> resource.getId().startsWith(prefix))
-                .toList();
+    /** Returns the resources that have changed since the previous call, by ID; empty for a removed resource. */
+    synchronized Map<String, Optional<PluginResource>> takeChanges(Subscription subscription) {
+        Map<String, Optional<PluginResource>> changes = new HashMap<>();
+        subscription.changedIds.forEach(id -> changes.put(id, Optional.ofNullable(resources.get(id))));
+        subscription.changedIds.clear();
+        return changes;
     }
 
     synchronized void subscribe(Subscription subscription) {
         subscriptions.add(subscription);
-        if (received) {
-            subscription.onChange().run();
-        }
+        subscription.report(resources.keySet(), received);
     }
 
     synchronized void unsubscribe(Subscription subscription) {

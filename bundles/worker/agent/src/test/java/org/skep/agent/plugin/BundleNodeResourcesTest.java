@@ -36,6 +36,20 @@ class BundleNodeResourcesTest {
     }
 
     @Test
+    void decodesOnlyChangedResources() {
+        List<Route> first = new ArrayList<>();
+        receive(AssignmentsMessage.Type.COMPLETE, AssignmentAction.UPDATE, "p", "a");
+        resources.watch(ROUTES, all -> first.add(all.get(0).value()));
+        loops.settle();
+
+        receive(AssignmentsMessage.Type.INCREMENTAL, AssignmentAction.UPDATE, "p", "b");
+        receive(AssignmentsMessage.Type.INCREMENTAL, AssignmentAction.UPDATE, "p", "b");
+
+        assertThat(first).hasSize(2);
+        assertThat(first.get(1)).isSameAs(first.get(0));
+    }
+
+    @Test
     void reportsTheBundlesResourcesOnceTheNodeHasReceivedThem() {
         List<String> seen = new ArrayList<>();
         resources.watch(
