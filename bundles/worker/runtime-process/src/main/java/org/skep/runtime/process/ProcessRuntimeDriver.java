@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -51,6 +52,7 @@ public final class ProcessRuntimeDriver implements RuntimeDriver {
     private final ScheduledThreadPoolExecutor timer;
     private final DriverContext context;
     private final Set<ProcessTaskController> tasks = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean pollScheduled = new AtomicBoolean();
 
     @Activate
     public ProcessRuntimeDriver(@Reference NodeConfig config) {
@@ -62,7 +64,6 @@ public final class ProcessRuntimeDriver implements RuntimeDriver {
         this.tasksDirectory = tasksDirectory;
         this.supervisor = new SupervisorScripts(tasksDirectory);
         this.timer = Threads.scheduler("process-timer");
-        timer.scheduleWithFixedDelay(this::pollTasks, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
         this.context = new DriverContext(
                 supervisor, watcher, timer, new HostPortAllocator(), new Cgroups(cgroupRoot), logSize, tasks::remove);
     }
@@ -86,6 +87,7 @@ public final class ProcessRuntimeDriver implements RuntimeDriver {
     public TaskController controller(TaskDescription task) {
         ProcessTaskController controller = new ProcessTaskController(task, directory(task.id()), context);
         tasks.add(controller);
+        schedulePoll();
         return controller;
     }
 
@@ -141,7 +143,15 @@ public final class ProcessRuntimeDriver implements RuntimeDriver {
         directory.delete();
     }
 
+    private void schedulePoll() {
+        if (!tasks.isEmpty() && !timer.isShutdown() && pollScheduled.compareAndSet(false, true)) {
+            timer.schedule(this::pollTasks, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
     private void pollTasks() {
+        pollScheduled.set(false);
+        schedulePoll();
         tasks.forEach(ProcessTaskController::poll);
     }
 }
