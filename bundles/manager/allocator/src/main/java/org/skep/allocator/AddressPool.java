@@ -7,7 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.network.Cidr;
 import org.skep.protocol.Cluster;
 
@@ -58,16 +60,17 @@ record AddressPool(List<Cidr> ranges, int subnetPrefixLength) {
     }
 
     /**
-     * Finds a subnet that overlaps none of {@code taken}.
+     * Finds a subnet that overlaps no subnet in use.
      *
      * @param ingress whether the subnet is for the ingress network, which is larger because it contains all nodes and
      *     all tasks with published ports
      * @param minAddresses the minimum number of addresses; if no subnet that large is free, the result has the pool's
      *     default size
+     * @param taken returns at least the subnets in use that overlap a candidate
      * @param lastAllocated the most recently allocated subnet; the search starts after that subnet
      */
     Optional<Cidr> findFreeSubnet(
-            boolean ingress, int minAddresses, Collection<Cidr> taken, Optional<Cidr> lastAllocated) {
+            boolean ingress, int minAddresses, Function<Cidr, Stream<Cidr>> taken, Optional<Cidr> lastAllocated) {
         if (ingress) {
             for (Cidr range : ranges) {
                 int prefixLength = Math.min(subnetPrefixLength, range.prefix() + INGRESS_PREFIX_INCREMENT);
@@ -89,7 +92,7 @@ record AddressPool(List<Cidr> ranges, int subnetPrefixLength) {
     }
 
     private static Optional<Cidr> searchRoundRobin(
-            List<Cidr> ranges, int prefixLength, Collection<Cidr> taken, Optional<Cidr> lastAllocated) {
+            List<Cidr> ranges, int prefixLength, Function<Cidr, Stream<Cidr>> taken, Optional<Cidr> lastAllocated) {
         for (Cidr range : ranges) {
             Optional<Cidr> later = lastAllocated
                     .filter(range::contains)
@@ -104,14 +107,14 @@ record AddressPool(List<Cidr> ranges, int subnetPrefixLength) {
     }
 
     private static Optional<Cidr> search(
-            Cidr range, BigInteger from, int requestedPrefixLength, Collection<Cidr> taken) {
+            Cidr range, BigInteger from, int requestedPrefixLength, Function<Cidr, Stream<Cidr>> taken) {
         int prefixLength = Math.max(requestedPrefixLength, range.prefix());
         // Start with the first aligned subnet at or after "from".
         BigInteger size = BigInteger.ONE.shiftLeft(range.bits() - prefixLength);
         Cidr candidate = new Cidr(from.add(size).subtract(BigInteger.ONE), range.bits(), prefixLength).network();
         while (range.contains(candidate)) {
             Optional<BigInteger> overlapEnd =
-                    taken.stream().filter(candidate::overlaps).map(Cidr::last).max(Comparator.naturalOrder());
+                    taken.apply(candidate).filter(candidate::overlaps).map(Cidr::last).max(Comparator.naturalOrder());
             if (overlapEnd.isEmpty()) {
                 return Optional.of(candidate);
             }

@@ -6,11 +6,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.network.Cidr;
 import org.skep.api.network.NetworkOptions;
 import org.skep.api.network.PredefinedNetworks;
+import org.skep.api.swarm.Indexed;
 import org.skep.protocol.AttachableNetwork;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Driver;
@@ -20,6 +22,7 @@ import org.skep.protocol.IPAMOptions;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
+import org.skep.store.TableIndex;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 
@@ -35,6 +38,14 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
     private static final int LAST_VNI = (1 << 24) - 1;
     private static final String VNI_PATTERN = "\\d{1,8}";
 
+    private static final int BLOCK_PREFIX = 24;
+    private static final TableIndex<Network> BY_BLOCK =
+            TableIndex.of(network -> subnets(network).map(NetworkAllocator::block));
+    private static final TableIndex<Network> BY_VNI = TableIndex.of(network -> Stream.of(
+                    network.getDriverState().getOptionsOrDefault(NetworkOptions.VXLAN_ID, ""))
+            .filter(vni -> vni.matches(VNI_PATTERN))
+            .map(vni -> Integer.valueOf(vni).toString()));
+
     private final AllocationState allocations;
     private Optional<Cidr> lastSubnet = Optional.empty();
     private int lastVni;
@@ -48,8 +59,8 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
                 .max(Comparator.comparing(
                         network -> network.getMeta().getVersion().getIndex()))
                 .ifPresent(newest -> lastSubnet = subnets(newest).findFirst());
-        lastVni = networksByVni(view).keySet().stream()
-                .mapToInt(Integer::intValue)
+        lastVni = view.networks().by(BY_VNI).keys().stream()
+                .mapToInt(Integer::parseInt)
                 .max()
                 .orElse(0);
     }
@@ -134,10 +145,9 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
 
     private Cidr allocateSubnet(View view, Network network) throws NotAllocatableException {
         AddressPool pool = AddressPool.of(view.cluster().orElse(Cluster.getDefaultInstance()));
-        Set<Cidr> taken = Stream.concat(
-                        view.networks().all().stream().flatMap(NetworkAllocator::subnets),
-                        view.nodes().all().stream().flatMap(NetworkAllocator::hostRanges))
-                .collect(Collectors.toSet());
+        Set<Cidr> ofHosts =
+                view.nodes().all().stream().flatMap(NetworkAllocator::hostRanges).collect(Collectors.toSet());
+        Function<Cidr, Stream<Cidr>> taken = candidate -> Stream.concat(ofHosts.stream(), subnetsNear(view, candidate));
         int minAddresses = network.getSpec().getAttachable()
                 ? AttachableNetwork.addresses(view.nodes().size())
                 : 1;
@@ -146,6 +156,21 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
                         + ": other networks and the nodes' own subnets use all of " + pool));
         lastSubnet = Optional.of(subnet);
         return subnet;
+    }
+
+    /** Returns at least the subnets that overlap the candidate. */
+    private static Stream<Cidr> subnetsNear(View view, Cidr candidate) {
+        Indexed<Network> byBlock = view.networks().by(BY_BLOCK);
+        String block = block(candidate);
+        return (block.isEmpty() ? byBlock.stream() : Stream.of("", block).flatMap(byBlock::get))
+                .flatMap(NetworkAllocator::subnets);
+    }
+
+    /** Returns the /24 that contains the subnet; empty for a larger subnet. */
+    private static String block(Cidr subnet) {
+        return subnet.prefix() < BLOCK_PREFIX
+                ? ""
+                : new Cidr(subnet.address(), subnet.bits(), BLOCK_PREFIX).network().toString();
     }
 
     /** The first node's address is known before the node reports its routes. */
@@ -163,10 +188,9 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
     }
 
     private String allocateVni(View view, Network network) throws NotAllocatableException {
-        Map<Integer, Network> taken = networksByVni(view);
         String requested = network.getDriverState().getOptionsOrDefault(NetworkOptions.VXLAN_ID, "");
         if (!requested.isEmpty()) {
-            Network owner = requested.matches(VNI_PATTERN) ? taken.get(Integer.parseInt(requested)) : null;
+            Network owner = requested.matches(VNI_PATTERN) ? withVni(view, Integer.parseInt(requested)).orElse(null) : null;
             if (owner != null && !owner.getId().equals(network.getId())) {
                 throw new NotAllocatableException("cannot allocate network " + Names.of(network) + ": VXLAN ID "
                         + requested + " is already in use by network " + Names.of(owner));
@@ -175,18 +199,11 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
         }
         do {
             lastVni = lastVni < FIRST_VNI || lastVni == LAST_VNI ? FIRST_VNI : lastVni + 1;
-        } while (taken.containsKey(lastVni));
+        } while (withVni(view, lastVni).isPresent());
         return Integer.toString(lastVni);
     }
 
-    private static Map<Integer, Network> networksByVni(View view) {
-        Map<Integer, Network> all = new HashMap<>();
-        for (Network network : view.networks().all()) {
-            String vni = network.getDriverState().getOptionsOrDefault(NetworkOptions.VXLAN_ID, "");
-            if (vni.matches(VNI_PATTERN)) {
-                all.put(Integer.parseInt(vni), network);
-            }
-        }
-        return all;
+    private static Optional<Network> withVni(View view, int vni) {
+        return view.networks().by(BY_VNI).get(Integer.toString(vni)).findFirst();
     }
 }

@@ -3,6 +3,7 @@ package org.skep.allocator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.skep.protocol.Endpoint;
 import org.skep.protocol.EndpointSpec;
 import org.skep.protocol.Network;
@@ -20,6 +21,7 @@ import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.placement.HostPortRanges;
 import org.skep.store.IngressNetworks;
 import org.skep.store.SpecsInUse;
+import org.skep.store.TableIndex;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.Timers;
@@ -29,6 +31,9 @@ import org.skep.store.loop.Timers;
  * PENDING for the scheduler.
  */
 final class TaskAllocator implements PendingAllocations.ObjectAllocator {
+    private static final TableIndex<Task> BY_PORT =
+            TableIndex.of(task -> portNumbers(task.getEndpoint().getPortsList()));
+
 
     private final AllocationState allocations;
     private final NetworkAllocator networkAllocator;
@@ -116,8 +121,9 @@ final class TaskAllocator implements PendingAllocations.ObjectAllocator {
         if (task.hasEndpoint()) {
             allocated.setEndpoint(endpoint(tx, task));
             if (HostPortRanges.appliesTo(task)) {
-                List<PortConfig> ports = HostPortRanges.select(
-                        task, allocated.getEndpoint().getPortsList(), tx.tasks().all());
+                List<PortConfig> published = allocated.getEndpoint().getPortsList();
+                List<Task> others = portNumbers(published).flatMap(tx.tasks().by(BY_PORT)::get).toList();
+                List<PortConfig> ports = HostPortRanges.select(task, published, others);
                 allocated.getEndpointBuilder().clearPorts().addAllPorts(ports);
             }
         }
@@ -137,6 +143,10 @@ final class TaskAllocator implements PendingAllocations.ObjectAllocator {
             allocations.remove(allocated.build());
             throw e;
         }
+    }
+
+    private static Stream<String> portNumbers(List<PortConfig> ports) {
+        return ports.stream().map(port -> Integer.toString(port.getPublishedPort()));
     }
 
     private Endpoint endpoint(Transaction tx, Task task) throws NotAllocatableException {

@@ -44,7 +44,7 @@ public final class HostPortRanges {
      * scheduler finds a node where that port is free.
      *
      * @param ports all ports of the task's service
-     * @param tasks all tasks of the swarm, because the task has no node yet
+     * @param tasks the tasks on all nodes that may use the ports, because the task has no node yet
      */
     public static List<PortConfig> select(Task task, List<PortConfig> ports, Collection<Task> tasks) {
         Set<Port> used = new HashSet<>();
