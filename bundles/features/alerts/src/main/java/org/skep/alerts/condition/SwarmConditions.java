@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -15,6 +16,7 @@ import org.skep.alerts.state.NotifierStatus;
 import org.skep.api.alert.Condition;
 import org.skep.api.alert.ConditionSource;
 import org.skep.api.alert.ConditionTracker;
+import org.skep.api.swarm.Index;
 import org.skep.api.swarm.NodeInfo;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
@@ -25,6 +27,11 @@ import org.skep.api.swarm.WorkQueue;
 /** The built-in conditions. */
 @Component(service = ConditionSource.class)
 public final class SwarmConditions implements ConditionSource {
+
+    private static final Index<ServiceInfo> GLOBAL = Index.matching(service -> switch (service.definition().mode()) {
+        case GLOBAL, GLOBAL_JOB -> true;
+        case REPLICATED, REPLICATED_JOB -> false;
+    });
 
     private final Swarm swarm;
     private final WorkQueue changedServices = new WorkQueue(SwarmConditions::affectedServices);
@@ -81,11 +88,16 @@ public final class SwarmConditions implements ConditionSource {
         ids.forEach(id -> changedServices.done(id, Optional.of(now).filter(again -> unhealthy.contains(id))));
     }
 
-    /** A node affects the services of its tasks, and the global services that have no task on the node. */
+    /** Any node affects the global services. The tasks on a lost or drained node may stay unchanged. */
     private static List<String> affectedServices(SwarmChanges changes) {
-        return (changes.nodeIds().isEmpty()
-                        ? Stream.concat(changes.serviceIds().stream(), changes.serviceIdsOfTasks().stream())
-                        : changes.view().services().stream().map(ServiceInfo::id))
+        SwarmView view = changes.view();
+        boolean mayLoseTasks = changes.nodeIds().stream()
+                .anyMatch(id -> view.node(id).filter(node -> !node.down() && !node.drained()).isEmpty());
+        Stream<ServiceInfo> ofNodes = mayLoseTasks
+                ? view.services().stream()
+                : changes.nodeIds().isEmpty() ? Stream.empty() : view.servicesBy(GLOBAL).stream();
+        return Stream.of(changes.serviceIds().stream(), changes.serviceIdsOfTasks().stream(), ofNodes.map(ServiceInfo::id))
+                .flatMap(Function.identity())
                 .toList();
     }
 }

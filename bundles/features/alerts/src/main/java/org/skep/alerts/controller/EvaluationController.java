@@ -23,6 +23,7 @@ public final class EvaluationController implements Controller {
 
     private final Duration wait;
     private final List<PolledSource> sources = new CopyOnWriteArrayList<>();
+    private final ReleaseAnnouncer releases = new ReleaseAnnouncer();
     private SourcePoller poller = new SourcePoller();
 
     public EvaluationController() {
@@ -71,7 +72,7 @@ public final class EvaluationController implements Controller {
         while (!complete) {
             complete = swarm.compute(tx -> new AlertUpdater(tx, now).apply(observation));
         }
-        swarm.update(tx -> ReleaseAnnouncer.announce(tx, now));
+        releases.announce(swarm, now);
         return Optional.of(MIN_INTERVAL);
     }
 }
