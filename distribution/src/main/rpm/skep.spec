@@ -17,7 +17,7 @@ License: Apache-2.0
 BuildArch: noarch
 AutoReqProv: no
 Requires: (jre-17-headless or jre-21-headless or jre-25-headless)
-Requires: /usr/bin/perl
+Requires: /usr/bin/perl, tar, gzip
 Recommends: iproute, nftables, iptables, conntrack-tools, kmod, rsync, restic, haproxy >= 2.6
 Suggests: wireguard-tools
 
@@ -44,12 +44,16 @@ mv "%{buildroot}"/usr/share/zsh/vendor-completions "%{buildroot}"/usr/share/zsh/
 
 %pre
 if [ -d /opt/skep/etc ] && [ ! -L /opt/skep/etc ]; then
-    echo "skep: cannot install over the tarball in /opt/skep: stop skepd, move /opt/skep elsewhere, and delete" \
-        "/etc/systemd/system/skepd.service. After the installation, copy your skep.conf to /etc/skep" >&2
+    echo "skep: cannot install over the tarball in /opt/skep: stop skepd, copy your skep.conf to /etc/skep," \
+        "move /opt/skep elsewhere, and delete /etc/systemd/system/skepd.service" >&2
     exit 1
 fi
+# The removal of the package has renamed the edited settings.
+conf=/etc/skep/skep.conf
+[ -e $conf ] || [ ! -e $conf.rpmsave ] || mv $conf.rpmsave $conf.before
 
 %post
+[ ! -e /etc/skep/skep.conf.before ] || mv /etc/skep/skep.conf.before /etc/skep/skep.conf
 [ "$1" != 1 ] || systemctl --quiet enable skepd.service || :
 
 # During an upgrade, the jars of both versions exist until the end of the transaction. Tasks keep running.
