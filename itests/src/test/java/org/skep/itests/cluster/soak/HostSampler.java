@@ -92,6 +92,7 @@ final class HostSampler {
             case FIREWALL_RULES -> countLines("nft list ruleset | tr , '\\n'; iptables-save");
             case INTERFACES -> countLines("ip -br link");
             case CONTAINERS -> countLines("docker ps -aq");
+            case ENGINE_OBJECTS -> countLines("docker volume ls -q; docker network ls -q");
             case PROXY_PROCESSES -> countLines("pgrep -x haproxy");
             case STORED_OBJECTS ->
                 Long.parseLong(host.skep("objects").expectSuccess().strip());
@@ -100,8 +101,12 @@ final class HostSampler {
             case DAEMON_LOGS -> kibibytes("log");
             case DATABASES -> kibibytes("store.db events.db");
             case RAFT -> kibibytes("raft");
-            // The cache exists only after the node has run restic.
-            case RESTIC_CACHE -> Files.exists(host.state().resolve("restic-cache")) ? kibibytes("restic-cache") : 0;
+            case RESTIC_CACHE ->
+                shell("find . -ignore_readdir_race -path './restic-cache/*' -type f -printf '%s\\n'")
+                                .lines()
+                                .mapToLong(Long::parseLong)
+                                .sum()
+                        >> 10;
             case OTHER_STATE ->
                 kibibytes("--exclude=./access-log --exclude=./log --exclude=./log-archive"
                         + " --exclude=./store.db --exclude=./events.db --exclude=./raft --exclude=./restic-cache .");

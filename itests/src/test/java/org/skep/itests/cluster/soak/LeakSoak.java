@@ -51,6 +51,13 @@ public final class LeakSoak {
             host.skepd().setJvmOptions(JVM_OPTIONS).options("--runtime", "docker", "--reboot-command", "false");
         }
         swarm = SwarmFixture.of(hosts.all(), List.of());
+        for (VirtualHost host : hosts.all()) {
+            String nodeId = host.skep("node inspect --format {{.ID}} self").expectSuccess().strip();
+            host.skepd().stop();
+            FullLogs.write(host.state(), nodeId);
+            host.skepd().start();
+            swarm.awaitHealthy();
+        }
         Path backups = Files.createDirectory(hosts.get(1).home().resolve("backups"));
         hosts.all().forEach(host -> samplers.put(host, new HostSampler(host, backups)));
         workload = new LeakWorkload(

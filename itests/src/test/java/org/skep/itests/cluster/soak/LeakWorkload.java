@@ -25,6 +25,12 @@ final class LeakWorkload {
     /** A manager keeps this many task events, and this many other events. */
     private static final int EVENTS = 1000;
 
+    /** A table of the store keeps between this many changes and twice as many. */
+    private static final int CHANGES = 1024;
+
+    /** If the store did not reuse the space of old versions, the cycles of an hour would exceed the retention. */
+    private static final int BALLAST_BYTES = 200_000;
+
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final String DOCKERFILE = """
@@ -90,6 +96,8 @@ final class LeakWorkload {
         swarm.skep("plugin install --name faulty " + plugin.jar(version, "none"));
         Files.writeString(project.resolve("Dockerfile"), DOCKERFILE);
         Files.writeString(project.resolve("compose.yaml"), SITE);
+        swarm.skep("echo first | config create ballast -");
+        fillChanges();
         fillEvents();
         while (version < REVISIONS - WARM_UP_CYCLES + 1) {
             buildAndDeploy(nextHost());
@@ -103,9 +111,19 @@ final class LeakWorkload {
                 .toList();
     }
 
+    /** Fills the recent changes that each table of the store keeps in the heap. */
+    private void fillChanges() {
+        for (String pair : List.of(
+                "echo x | config create filler -; config rm filler",
+                "echo x | secret create filler -; secret rm filler",
+                "volume create filler; volume rm --force filler",
+                "network create --driver overlay filler; network rm filler",
+                "service create -d --no-resolve-image --replicas 0 --name filler busybox; service rm filler")) {
+            run(swarm.leader(), "source -", (pair + "\n").repeat(CHANGES / 2));
+        }
+    }
+
     private void fillEvents() {
-        VirtualHost host = swarm.anyManager();
-        run(host, "source -", "echo x | config create filler -; config rm filler\n".repeat(EVENTS / 2));
         swarm.skep(
                 "service create -d --name filler --constraint node.hostname==none --replicas " + EVENTS + " busybox");
         eventually("the history of events is full", () -> {
@@ -120,6 +138,7 @@ final class LeakWorkload {
         VirtualHost host = nextHost();
         buildAndDeploy(host);
         deployAndRemovePreview(host);
+        run(host, "config update ballast -", version + "x".repeat(BALLAST_BYTES));
         run(host, "service run --wait site_report", "");
         run(host, "plugin update faulty " + plugin.jar(version, "none"), "");
         run(host, "image prune --all --force", "");
