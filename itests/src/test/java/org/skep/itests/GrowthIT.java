@@ -20,7 +20,7 @@ import org.skep.api.testing.Requirement;
 import org.skep.api.testing.Requires;
 
 /** Checks that a command reads no more objects in a larger swarm, including the work that the command causes. */
-@Requires(Requirement.SSH)
+@Requires({Requirement.SSH, Requirement.RESTIC})
 class GrowthIT {
 
     private static final int SMALL = 4;
@@ -63,12 +63,15 @@ class GrowthIT {
             run("plugin set ingress node-label=proxy=true");
             run(
                     "service create --detach --no-resolve-image --name tasks --replicas 0 --update-monitor 100ms busybox sleep 1000");
+            run("echo password | secret create password -");
+            run("backup-target create growth --password-secret password --repository " + directory.resolve("backups"));
+            run("user add ci --role operator --stack mine --key - <<EOF\n" + Files.readString(Path.of(key() + ".pub")).strip() + "\nEOF");
             grow(0, SMALL);
             Map<String, Long> small = measureRound(all -> true);
-            long smallListing = measure("service ls");
+            long smallListing = measure("local", "service ls");
 
             grow(SMALL, LARGE);
-            assertThat(measure("service ls") - smallListing)
+            assertThat(measure("local", "service ls") - smallListing)
                     .as("a command that reads all services")
                     .isGreaterThan(TOLERANCE);
             Map<String, Long> excess = new LinkedHashMap<>(small);
@@ -97,24 +100,26 @@ class GrowthIT {
     private Map<String, Long> measureRound(Predicate<String> selected) throws IOException {
         round++;
         Map<String, Long> reads = new LinkedHashMap<>();
-        for (String line : read("commands.txt")
-                .lines()
-                .filter(text -> !text.startsWith("#"))
-                .toList()) {
-            String command = line.replace("@N@", Integer.toString(round)).replace("\\n", "\n");
-            if (selected.test(line)) {
-                reads.put(line, measure(command));
-            } else {
-                run(command);
+        for (Map.Entry<String, String> file : List.of(Map.entry("local", "commands.txt"), Map.entry("ci", "limited.txt"))) {
+            for (String line : read(file.getValue())
+                    .lines()
+                    .filter(text -> !text.startsWith("#"))
+                    .toList()) {
+                String command = line.replace("@N@", Integer.toString(round)).replace("\\n", "\n");
+                if (selected.test(line)) {
+                    reads.put(line, measure(file.getKey(), command));
+                } else {
+                    runAs(file.getKey(), command);
+                }
             }
         }
         return reads;
     }
 
     /** Returns the reads from the start of the command until the daemon is quiet. */
-    private long measure(String command) {
+    private long measure(String user, String command) {
         long before = readsWhenQuiet();
-        run(command);
+        runAs(user, command);
         return readsWhenQuiet() - before;
     }
 
@@ -132,7 +137,11 @@ class GrowthIT {
     }
 
     private String run(String batch) {
-        return node.sshAs("local", key(), batch + "\n", "source -").expectSuccess();
+        return runAs("local", batch);
+    }
+
+    private String runAs(String user, String batch) {
+        return node.sshAs(user, key(), batch + "\n", "source -").expectSuccess();
     }
 
     private Path key() {

@@ -1,5 +1,6 @@
 package org.skep.store;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ import org.skep.protocol.Network;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
@@ -40,6 +42,9 @@ public record Dependents(View view) {
 
     private static final TableIndex<Revision> RELEASES = TableIndex.of(revision ->
             revision.getRecord().getBefore().getServicesList().stream().flatMap(spec -> references(spec.getTask())));
+
+    private static final TableIndex<Revision> REVISIONS =
+            TableIndex.of(revision -> SpecsInUse.inRevision(revision).flatMap(spec -> references(spec.getTask())));
 
     private static final TableIndex<Service> PORTS = TableIndex.of(service -> Stream.of(
                     service.getSpec().getEndpoint().getPortsList(),
@@ -122,6 +127,14 @@ public record Dependents(View view) {
         return find(view.revisions().by(RELEASES), target.keys().stream(), Revision::getId);
     }
 
+    /** Returns the specifications that may have the reference, now or after a rollback to any revision. */
+    public Stream<ServiceSpec> inHistory(Target target) {
+        return Stream.concat(
+                services(target).stream().flatMap(SpecsInUse::restorable),
+                find(view.revisions().by(REVISIONS), target.keys().stream(), Revision::getId).stream()
+                        .flatMap(SpecsInUse::inRevision));
+    }
+
     /** Returns the services that request or have one of the port numbers. */
     public List<Service> publishing(List<PortConfig> ports) {
         Stream<String> numbers = ports.stream()
@@ -134,6 +147,11 @@ public record Dependents(View view) {
     /** Returns the services that depend on the named service, or wait for its pre-start steps. */
     public List<Service> waitingFor(String service) {
         return view.services().by(DEPENDENCIES).get(service).toList();
+    }
+
+    /** Returns the names of the stacks that have services, without reading the services. */
+    public Collection<String> stacks() {
+        return view.services().by(STACKS).keys();
     }
 
     public Stream<Service> ofStack(String stack) {

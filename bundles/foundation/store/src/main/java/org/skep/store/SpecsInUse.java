@@ -3,6 +3,7 @@ package org.skep.store;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.OnDemandJobs;
@@ -153,6 +154,11 @@ public final class SpecsInUse {
                 services.stream().flatMap(service -> required(view, service)), ofUnsuccessfulReleases(view));
     }
 
+    /** Returns an index of services by the keys of the specifications that the services may require. */
+    public static TableIndex<Service> index(Function<ServiceSpec, Stream<String>> keys) {
+        return TableIndex.of(service -> required(service).flatMap(keys));
+    }
+
     /** Like {@link #required(View)}, for one service and no release. */
     public static Stream<ServiceSpec> required(View view, Service service) {
         return mayReturn(view, service) ? required(service) : Stream.of(service.getSpec());
@@ -190,14 +196,11 @@ public final class SpecsInUse {
                 releases.stream().flatMap(SpecsInUse::replacedBy));
     }
 
-    /** Also returns the specifications that a rollback to a named revision restores. */
-    public static Stream<ServiceSpec> inHistory(View view) {
-        return Stream.concat(
-                restorable(view),
-                view.revisions().all().stream()
-                        .flatMap(revision -> revision.hasSpec()
-                                ? Stream.of(revision.getSpec())
-                                : revision.getStack().getServicesList().stream()));
+    /** Returns the specifications of a revision, and those that the revision has replaced. */
+    public static Stream<ServiceSpec> inRevision(Revision revision) {
+        return revision.hasSpec()
+                ? Stream.of(revision.getSpec())
+                : Stream.concat(revision.getStack().getServicesList().stream(), replacedBy(revision));
     }
 
     /** Returns the specifications that the rollbacks of unsuccessful releases restore. They name their networks. */

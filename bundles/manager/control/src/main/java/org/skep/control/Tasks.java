@@ -23,6 +23,15 @@ public final class Tasks extends ObjectReader<Task> {
         super(api, ControlGrpc.getListTasksMethod(), TaskList::getTasksList, ControlGrpc.getGetTaskMethod());
     }
 
+    /** Returns the tasks of a stack, including those of its removed services. */
+    public List<Task> ofStack(String stack) {
+        ListRequest request = ListRequest.newBuilder().setStack(stack).build();
+        return api.list(ControlGrpc.getListTasksMethod(), request, TaskList::getTasksList).stream()
+                // An older leader sends all tasks.
+                .filter(task -> stack.equals(Stacks.nameOf(task.getServiceAnnotations())))
+                .toList();
+    }
+
     /** Returns the tasks of the service's replicas. */
     public List<Task> ofService(String serviceId) {
         return allOfService(serviceId).stream()

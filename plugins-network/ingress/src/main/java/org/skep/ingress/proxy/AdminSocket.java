@@ -12,6 +12,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.skep.ingress.text.Texts;
 
 /** The command socket of an HAProxy process. Errors name only a command's first line, because a payload has a key. */
@@ -85,7 +86,7 @@ record AdminSocket(Path path) {
         return run(command)
                 .lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .map(line -> List.of(line.strip().split(" +")))
+                .map(line -> Stream.of(line.strip().split(" ")).filter(word -> !word.isEmpty()).toList())
                 .toList();
     }
 

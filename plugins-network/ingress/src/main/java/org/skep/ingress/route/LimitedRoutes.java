@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.swarm.Index;
 import org.skep.api.swarm.LimitedChange;
 import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.SwarmView;
@@ -14,13 +15,18 @@ import org.skep.api.swarm.SwarmView;
 /** Keeps a user who is limited to stacks from the host names and secrets of other stacks. */
 public final class LimitedRoutes {
 
+    /** Starts the key of the host names that a wildcard covers. */
+    private static final String BELOW = "below ";
+
+    private static final Index<ServiceDefinition> BY_HOST = Index.of(service -> routes(List.of(service))
+            .flatMap(route -> Stream.of(route.host(), BELOW + Route.wildcardOf(route.host()))));
+
     private LimitedRoutes() {}
 
     /** The user's stacks keep the addresses and secrets that they already have. */
     public static void check(LimitedChange change, SwarmView view) {
         List<Route> own = routes(change.ownServices()).toList();
-        List<Route> others = Stream.concat(routes(change.otherServices()), IngressSettings.dashboard(view).stream())
-                .toList();
+        List<Route> others = otherRoutes(change, own, view);
         // Validation reports an invalid route, and the proxy ignores such a route.
         for (Route route : routes(List.of(change.service())).toList()) {
             if (own.stream().noneMatch(kept -> kept.address().equals(route.address()))
@@ -42,6 +48,17 @@ public final class LimitedRoutes {
             }
         }
         checkSharedHosts(change, own, others, view);
+    }
+
+    /** Returns at least the routes of other users that {@linkplain #overlap overlap} a route of this user. */
+    private static List<Route> otherRoutes(LimitedChange change, List<Route> own, SwarmView view) {
+        List<ServiceDefinition> services = Stream.concat(own.stream(), routes(List.of(change.service())))
+                .flatMap(route -> Stream.of(route.host(), Route.wildcardOf(route.host()), BELOW + route.host()))
+                .distinct()
+                .flatMap(BY_HOST.on(change.otherServices())::get)
+                .toList();
+        return Stream.concat(routes(services), IngressSettings.dashboard(view).stream())
+                .toList();
     }
 
     /** The certificate and HSTS apply to a whole host name, and not only to the route that sets them. */

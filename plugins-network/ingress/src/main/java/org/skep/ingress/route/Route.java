@@ -56,7 +56,8 @@ public record Route(
 
     /** Returns the wildcard that covers a host name. */
     public static String wildcardOf(String host) {
-        return host.replaceFirst("^[^.]+\\.", "*.");
+        int dot = host.indexOf('.');
+        return dot > 0 ? "*" + host.substring(dot) : host;
     }
 
     /** Returns the host name of an {@linkplain #address address}. */

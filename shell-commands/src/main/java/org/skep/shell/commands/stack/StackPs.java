@@ -60,9 +60,7 @@ public final class StackPs implements ShellCommand {
     }
 
     private List<Task> tasks(String name) {
-        List<Task> tasks = control.tasks().list().stream()
-                .filter(task -> name.equals(task.getServiceAnnotations().getLabelsOrDefault(Stacks.LABEL, "")))
-                .toList();
+        List<Task> tasks = control.tasks().ofStack(name);
         if (tasks.isEmpty()) {
             throw SkepException.user(ErrorCodes.NOT_FOUND, "nothing found in stack: " + name, "see \"stack ls\"");
         }

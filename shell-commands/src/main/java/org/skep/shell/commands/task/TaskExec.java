@@ -7,6 +7,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.OptionsFirst;
@@ -104,15 +105,25 @@ public final class TaskExec implements ShellCommand {
         return new TaskExecRunner(control, session).run(start);
     }
 
+    /** Finds the service by its exact name, because a prefix of an ID stands for a task. */
+    private Optional<Service> findService() {
+        try {
+            return Optional.of(control.services().get(task))
+                    .filter(service -> service.getSpec().getAnnotations().getName().equals(task));
+        } catch (SkepException e) {
+            if (e.code().equals(ErrorCodes.NOT_FOUND) || e.code().equals("AMBIGUOUS")) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     /**
      * Resolves the TASK argument. A service name resolves to the {@code SERVICE.SLOT} of the service's only running
      * task; any other reference is returned unchanged.
      */
     private String target() {
-        Optional<Service> service = control.services().list().stream()
-                .filter(candidate ->
-                        candidate.getSpec().getAnnotations().getName().equals(task))
-                .findFirst();
+        Optional<Service> service = findService();
         if (service.isEmpty()) {
             return task;
         }

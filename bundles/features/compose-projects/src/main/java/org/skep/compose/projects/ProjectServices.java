@@ -96,9 +96,7 @@ public record ProjectServices(Control control, String project) {
     }
 
     List<Task> tasks() {
-        return control.tasks().list().stream()
-                .filter(task -> project.equals(task.getServiceAnnotations().getLabelsOrDefault(Stacks.LABEL, "")))
-                .toList();
+        return control.tasks().ofStack(project);
     }
 
     /** Returns the newest task of each slot, which corresponds to one Docker Compose container. */

@@ -28,6 +28,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.Constraint;
 import org.skep.store.SpecsInUse;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 import org.skep.store.volume.VolumeUse;
 
@@ -50,6 +51,12 @@ public record HostAccessPolicy(View view, StackScope scope) {
 
     private static final String NFS_DRIVER = "nfs";
     private static final String TEMPLATE_START = "{{";
+
+    private static final TableIndex<Service> SERVICES_BY_VOLUME =
+            SpecsInUse.index(service -> volumesOf(service).stream().map(VolumeNamePattern::key));
+
+    private static final TableIndex<Task> LIVE_TASKS_BY_VOLUME = TableIndex.of(task ->
+            VolumeUse.isLive(task) ? volumesOf(task).stream().map(VolumeNamePattern::key) : Stream.empty());
 
     public HostAccessPolicy(View view) {
         this(view, StackScope.ALL);
@@ -96,14 +103,15 @@ public record HostAccessPolicy(View view, StackScope scope) {
         if (volumes.isEmpty() || !restrictsOperators()) {
             return Optional.empty();
         }
-        return SpecsInUse.required(view)
+        Stream<Service> candidates = volumes.stream().flatMap(names -> names.find(view.services().by(SERVICES_BY_VOLUME)));
+        return SpecsInUse.required(view, candidates.toList())
                 .filter(service -> overlap(volumes, volumesOf(service)))
                 .filter(service -> findOwnAccess(service.getTask()).isPresent())
                 .map(service -> service.getAnnotations().getName())
                 .findFirst()
                 // The tasks of a removed or changed service keep their mounts until they have stopped.
-                .or(() -> view.tasks().all().stream()
-                        .filter(task -> VolumeUse.isLive(task) && overlap(volumes, volumesOf(task)))
+                .or(() -> volumes.stream()
+                        .flatMap(names -> names.find(view.tasks().by(LIVE_TASKS_BY_VOLUME)))
                         .filter(task -> findOwnAccess(task).isPresent())
                         .map(task -> task.getServiceAnnotations().getName())
                         .findFirst());

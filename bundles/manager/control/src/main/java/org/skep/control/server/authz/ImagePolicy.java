@@ -15,12 +15,18 @@ import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.PreStartStep;
 import org.skep.protocol.RegistryLogins;
+import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.store.SpecsInUse;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 
 /** Decides which images and registry logins a user who is limited to stacks may use. */
 public record ImagePolicy(View view, StackScope scope) {
+    private static final TableIndex<Service> BY_BUILT_NAME = SpecsInUse.index(ImagePolicy::builtNames);
+    private static final TableIndex<Service> BY_REPOSITORY =
+            SpecsInUse.index(service -> images(service).map(ImagePolicy::repository));
+
 
     /** Checks that the user may run the image, or read the image in a build. */
     public void checkRead(String image) {
@@ -28,7 +34,7 @@ public record ImagePolicy(View view, StackScope scope) {
         boolean allowed = SwarmImageName.hasHost(image)
                 ? isOwn(repository) || (isUsed(repository, ownServices()) && longestOtherStack(repository) == 0)
                 : isUsed(repository, ownServices())
-                        || otherServices().flatMap(ImagePolicy::builtNames).noneMatch(repository::equals);
+                        || otherServices(BY_BUILT_NAME, repository).flatMap(ImagePolicy::builtNames).noneMatch(repository::equals);
         if (!allowed) {
             throw ControlErrors.notFound("image", image);
         }
@@ -68,7 +74,7 @@ public record ImagePolicy(View view, StackScope scope) {
         StackScope own = new StackScope(
                 scope.patterns().stream().map(ImagePolicy::asRepository).toList());
         return longestStack(repository, own::includes) > longestOtherStack(repository)
-                && (isUsed(repository, ownServices()) || !isUsed(repository, otherServices()));
+                && (isUsed(repository, ownServices()) || !isUsed(repository, otherServices(BY_REPOSITORY, repository)));
     }
 
     private int longestOtherStack(String repository) {
@@ -125,15 +131,12 @@ public record ImagePolicy(View view, StackScope scope) {
     }
 
     private Stream<ServiceSpec> ownServices() {
-        return services(true);
+        return new StackNamespace(view, scope).ownSpecs();
     }
 
-    private Stream<ServiceSpec> otherServices() {
-        return services(false);
-    }
-
-    private Stream<ServiceSpec> services(boolean own) {
-        return SpecsInUse.required(view)
-                .filter(service -> scope.includes(Stacks.nameOf(service.getAnnotations())) == own);
+    /** Returns at least the other users' services that have the key. */
+    private Stream<ServiceSpec> otherServices(TableIndex<Service> index, String key) {
+        return SpecsInUse.required(view, view.services().by(index).get(key).toList())
+                .filter(Predicate.not(new StackNamespace(view, scope)::isOwn));
     }
 }

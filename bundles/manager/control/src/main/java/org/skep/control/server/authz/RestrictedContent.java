@@ -11,6 +11,7 @@ import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentReference;
 import org.skep.control.server.content.StoredContent;
 import org.skep.protocol.ServiceSpec;
+import org.skep.store.Dependents;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
@@ -31,7 +32,7 @@ public final class RestrictedContent {
                         () -> "a rollback would give " + kind.noun() + " " + name + " to service "
                                 + spec.getAnnotations().getName() + ", which has " + access
                                 + ", so the change")));
-        return SpecsInUse.inHistory(view).filter(usesContent).anyMatch(spec -> policy.findServiceAccess(spec)
+        return new Dependents(view).inHistory(Dependents.Target.ofContent(name)).filter(usesContent).anyMatch(spec -> policy.findServiceAccess(spec)
                         .isPresent())
                 ? kind.write().apply(content.withRestrictedAuthor())
                 : object;

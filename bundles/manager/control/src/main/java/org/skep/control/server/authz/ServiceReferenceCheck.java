@@ -42,9 +42,7 @@ record ServiceReferenceCheck(View view, StackScope scope) {
         }
         VolumeNamePattern names = VolumeNamePattern.of(service.getName(), mount);
         String stack = Stacks.nameOf(service);
-        boolean matchesOther = view.volumes().all().stream()
-                .filter(volume -> names.overlaps(VolumeNamePattern.exactly(Names.of(volume))))
-                .anyMatch(volume -> visible.get(volume.getId()).isEmpty());
+        boolean matchesOther = names.volumes(view).anyMatch(volume -> visible.get(volume.getId()).isEmpty());
         // The scheduler creates these volumes in the service's stack, unless the mount has another label.
         if (matchesOther
                 || !stack.equals(mount.getVolumeOptions().getLabelsOrDefault(Stacks.LABEL, stack))

@@ -5,9 +5,15 @@ import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
+import org.skep.api.swarm.Indexed;
 import org.skep.control.Stacks;
+import org.skep.control.server.stack.StackMembers;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Annotations;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
+import org.skep.store.SpecsInUse;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 
 /**
@@ -16,6 +22,20 @@ import org.skep.store.View;
  * the object's name.
  */
 public record StackNamespace(View view, StackScope scope) {
+    private static final TableIndex<Service> BY_STACK =
+            SpecsInUse.index(spec -> Stream.of(Stacks.nameOf(spec.getAnnotations())));
+
+    /** Returns the specifications of the user's services, including those that the rollback of a failed change needs. */
+    public Stream<ServiceSpec> ownSpecs() {
+        Indexed<Service> byStack = view.services().by(BY_STACK);
+        return SpecsInUse.required(
+                        view, byStack.keys().stream().filter(scope::includes).flatMap(byStack::get).toList())
+                .filter(this::isOwn);
+    }
+
+    public boolean isOwn(ServiceSpec spec) {
+        return scope.includes(Stacks.nameOf(spec.getAnnotations()));
+    }
 
     /** Whether a service of the stack may use the secret, which the same deploy may create. */
     public boolean mayUseSecret(String stack, String name) {
@@ -54,13 +74,7 @@ public record StackNamespace(View view, StackScope scope) {
 
     /** Returns names in lower case. The volumes of a removed stack keep the stack's name reserved. */
     Stream<String> otherStacks() {
-        return Stream.concat(
-                        view.services().all().stream()
-                                .map(service -> service.getSpec().getAnnotations()),
-                        view.volumes().all().stream()
-                                .map(volume -> volume.getSpec().getAnnotations()))
-                .map(Stacks::nameOf)
-                .distinct()
+        return StackMembers.names(view)
                 .filter(stack -> !stack.isEmpty() && !scope.includes(stack))
                 .map(stack -> stack.toLowerCase(Locale.ROOT));
     }

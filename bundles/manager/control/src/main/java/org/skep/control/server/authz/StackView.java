@@ -133,8 +133,9 @@ public final class StackView implements ForwardingView {
     }
 
     private boolean isMountedOutsideStack(Volume volume) {
+        VolumeUse use = new VolumeUse(view);
         return Stacks.nameOf(volume.getSpec().getAnnotations()).isEmpty()
-                && services().all().stream().anyMatch(service -> new VolumeUse(view).isMountedBy(service, volume));
+                && use.candidates(volume).stream().anyMatch(service -> isOwn(service.getSpec().getAnnotations()) && use.isMountedBy(service, volume));
     }
 
     private Set<Reference> references() {
@@ -143,7 +144,7 @@ public final class StackView implements ForwardingView {
             return known;
         }
         Set<Reference> all = new HashSet<>();
-        for (ServiceSpec spec : ownSpecs()) {
+        for (ServiceSpec spec : new StackNamespace(view, scope).ownSpecs().toList()) {
             spec.getTask()
                     .getNetworksList()
                     .forEach(network -> all.add(new Reference(
@@ -160,10 +161,4 @@ public final class StackView implements ForwardingView {
         return all;
     }
 
-    /** The user keeps the shared objects that the rollback of a failed change needs. */
-    private List<ServiceSpec> ownSpecs() {
-        return SpecsInUse.required(view)
-                .filter(spec -> isOwn(spec.getAnnotations()))
-                .toList();
-    }
 }

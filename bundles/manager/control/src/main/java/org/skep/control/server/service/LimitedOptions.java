@@ -39,15 +39,11 @@ record LimitedOptions(View view, StackScope scope) {
 
     LimitedChange change(ServiceSpec spec) {
         String stack = Stacks.nameOf(spec.getAnnotations());
+        StackNamespace namespace = new StackNamespace(view, scope);
         return new LimitedChange(
-                new SpecDefinition(spec), services(true), services(false), secret -> new StackNamespace(view, scope)
-                        .mayUseSecret(stack, secret));
-    }
-
-    private List<ServiceDefinition> services(boolean own) {
-        return SpecsInUse.required(view)
-                .filter(service -> scope.includes(Stacks.nameOf(service.getAnnotations())) == own)
-                .<ServiceDefinition>map(SpecDefinition::new)
-                .toList();
+                new SpecDefinition(spec),
+                namespace.ownSpecs().<ServiceDefinition>map(SpecDefinition::new).toList(),
+                new ServicesAfterChange(view, List.of(), namespace::isOwn).all(),
+                secret -> namespace.mayUseSecret(stack, secret));
     }
 }

@@ -4,10 +4,12 @@ import com.google.protobuf.Message;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
+import org.skep.control.Stacks;
 import org.skep.control.server.ControlMethods;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
@@ -18,11 +20,15 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.TaskCounts;
 import org.skep.protocol.control.TaskList;
+import org.skep.store.TableIndex;
 import org.skep.store.View;
 
 /** Serves the Control API calls for tasks. */
 @Component
 public final class TaskOperations implements ControlMethods {
+    private static final TableIndex<Task> BY_STACK =
+            TableIndex.of(task -> Stream.of(Stacks.nameOf(task.getServiceAnnotations())));
+
 
     private final ManagerStore store;
 
@@ -35,7 +41,7 @@ public final class TaskOperations implements ControlMethods {
     public void register(MethodBindings api) {
         api.addList(
                 ControlGrpc.getListTasksMethod(),
-                call -> call.getCountsOnly() ? List.<Message>copyOf(counts()) : List.<Message>copyOf(list()),
+                call -> call.getCountsOnly() ? List.<Message>copyOf(counts()) : List.<Message>copyOf(call.getStack().isEmpty() ? list() : ofStack(call.getStack())),
                 TaskOperations::toChunk);
         api.addList(
                 ControlGrpc.getListTasksOfServiceMethod(),
@@ -101,6 +107,10 @@ public final class TaskOperations implements ControlMethods {
 
     public List<Task> list() {
         return sorted(store.view().tasks().all());
+    }
+
+    private List<Task> ofStack(String stack) {
+        return sorted(store.view().tasks().by(BY_STACK).get(stack).toList());
     }
 
     public List<Task> ofService(String serviceId) {

@@ -36,6 +36,12 @@ public record StackMembers(String stack, View view) {
         return Stream.ofNullable(annotations.getLabelsMap().get(Stacks.LABEL));
     }
 
+    /** Returns the names of the stacks that have a service or a volume, possibly twice. */
+    public static Stream<String> names(View view) {
+        return Stream.concat(
+                new Dependents(view).stacks().stream(), view.volumes().by(VOLUMES).keys().stream());
+    }
+
     public List<Service> services() {
         return new Dependents(view).ofStack(stack).toList();
     }
