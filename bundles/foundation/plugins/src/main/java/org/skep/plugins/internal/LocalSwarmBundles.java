@@ -141,6 +141,8 @@ public final class LocalSwarmBundles implements SwarmBundles {
             replace(existing, file, digest, startTimeout, cancelled);
             return file;
         });
+        // Record the digest only when the launcher can no longer restore the previous jar.
+        files.markAsSwarmPlugin(file.name(), digest);
     }
 
     private void replace(
@@ -166,7 +168,6 @@ public final class LocalSwarmBundles implements SwarmBundles {
                 throw e;
             }
         }
-        files.markAsSwarmPlugin(file.name(), digest);
         failedUpdates.clear();
     }
 

@@ -65,11 +65,6 @@ final class PluginFiles {
         Path previous = directory.resolve(name + ".previous");
         try {
             write(previous, Files.exists(file(name)) ? Files.readAllBytes(file(name)) : new byte[0]);
-            try {
-                return change.run();
-            } finally {
-                deleteDurably(previous);
-            }
         } catch (IOException e) {
             throw SkepException.resource(
                     "BUNDLE_NOT_SAVED",
@@ -77,13 +72,35 @@ final class PluginFiles {
                     "",
                     e);
         }
+        T result;
+        try {
+            result = change.run();
+        } catch (InterruptedException | RuntimeException | Error e) {
+            try {
+                deletePrevious(name, previous);
+            } catch (SkepException notDeleted) {
+                // The next start only undoes the failed change again.
+                e.addSuppressed(notDeleted);
+            }
+            throw e;
+        }
+        deletePrevious(name, previous);
+        return result;
     }
 
-    /** An interrupt would close the channel that syncs the directory. */
-    private static void deleteDurably(Path file) throws IOException {
+    private static void deletePrevious(String name, Path previous) {
+        // An interrupt would close the channel that syncs the directory.
         boolean interrupted = Thread.interrupted();
         try {
-            DurableFile.delete(file);
+            Files.deleteIfExists(previous);
+            DurableFile.syncDirectory(previous.getParent());
+        } catch (IOException e) {
+            throw SkepException.resource(
+                    "BUNDLE_NOT_SAVED",
+                    name + " has changed, but the next start of skepd may undo the change: cannot delete " + previous
+                            + ": " + IoReasons.of(e),
+                    "delete the file on that node before skepd restarts",
+                    e);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -11,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
+import org.osgi.framework.SynchronousBundleListener;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
 import org.skep.api.node.SwarmBundles.State;
@@ -162,5 +167,44 @@ class LocalSwarmBundlesTest {
                 .hasMessageContaining("version 1.0.0");
         bundles.remove("a");
         assertThat(framework.bundle("a").getVersion()).hasToString("1.0.0");
+    }
+
+    /** Replaces the file with a directory that is not empty, which even root cannot delete. */
+    private void blockDeletion(Path file) {
+        try {
+            Files.delete(file);
+            Files.createDirectories(file.resolve("entry"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void reportsUpdateThatTheNextStartWouldUndo() throws Exception {
+        Path previous = stateDir.resolve("bundles/a.previous");
+        bundles.bring("one", jar("1.0.0"));
+        framework.context().addBundleListener((SynchronousBundleListener) event -> {
+            if (event.getType() == BundleEvent.UPDATED) {
+                blockDeletion(previous);
+            }
+        });
+
+        assertThatThrownBy(() -> bundles.bring("two", jar("2.0.0")))
+                .hasMessageStartingWith("a has changed, but the next start of skepd may undo the change: cannot delete "
+                        + previous);
+        assertThat(bundles.present().get("a").digest())
+                .as("without a digest, the node repeats the update")
+                .isEmpty();
+    }
+
+    @Test
+    void failedChangeKeepsItsErrorIfThePreviousVersionCannotBeDeleted() {
+        SkepException failure = SkepException.user("BUNDLE_REFUSED", "a failed to start", "");
+
+        assertThatThrownBy(() -> new PluginFiles(stateDir).change("a", () -> {
+                    blockDeletion(stateDir.resolve("bundles/a.previous"));
+                    throw failure;
+                }))
+                .isSameAs(failure);
     }
 }
