@@ -62,7 +62,9 @@ public final class ScheduleController implements Controller {
         SwarmView view = swarm.localView();
         Instant now = swarm.now();
         return queue.process(view, now, id -> reconcile(swarm, view, id, now))
-                .map(delay -> Collections.min(List.of(delay, MAX_DELAY)));
+                // The queue's delay starts at "now", but the returned delay starts after the transactions.
+                .map(delay -> Duration.between(swarm.now(), now.plus(delay)))
+                .map(delay -> delay.isNegative() ? Duration.ZERO : Collections.min(List.of(delay, MAX_DELAY)));
     }
 
     private Optional<Instant> reconcile(Swarm swarm, SwarmView view, String id, Instant now)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.jobs.JobsFixture.minute;
 import static org.skep.jobs.JobsFixture.scheduled;
 
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,9 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.skep.api.SkepException;
 import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.RunInfo;
 import org.skep.api.swarm.RunInfo.State;
+import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.TaskInfo;
 import org.skep.testkit.TestService;
 import org.skep.testkit.TestSwarm;
@@ -317,5 +320,26 @@ class ScheduleControllerTest {
         jobs.passMinute(7);
         assertThat(jobs.triggers()).containsExactly("schedule " + minute(7));
         assertThat(jobs.state().skippedTotal()).isZero();
+    }
+
+    @Test
+    void slowFailureOfOneJobDoesNotDelayAnotherJob() throws Exception {
+        swarm.deploy(scheduled(EVERY_MINUTE));
+        jobs.advanceTo(minute(1).minusSeconds(10));
+        swarm.stop(jobs.controller);
+        swarm.deploy(TestService.job("slow").option(JobOptions.SCHEDULE, "@daily"));
+        Swarm slow = (Swarm) Proxy.newProxyInstance(
+                Swarm.class.getClassLoader(), new Class<?>[] {Swarm.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("update")) {
+                        swarm.advance(Duration.ofSeconds(9));
+                        throw SkepException.state("OUTCOME_UNKNOWN", "the commit has timed out", "");
+                    }
+                    return method.invoke(swarm.swarm(), arguments);
+                });
+
+        Duration delay = jobs.controller.reconcile(slow).orElseThrow();
+
+        assertThat(swarm.now()).isEqualTo(minute(1).minusSeconds(1));
+        assertThat(swarm.now().plus(delay)).isEqualTo(minute(1));
     }
 }
