@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Option;
 
 /** Runs the script with a {@code PATH} that has substitutes for the package manager. */
 class HostScriptTest {
@@ -156,5 +157,13 @@ class HostScriptTest {
         assertThat(installHaproxy()).contains("available version: 2.2.9)");
 
         assertThat(Files.readString(aptCalls)).isEmpty();
+    }
+
+    @Test
+    void helpNamesTheProgramsForVolumesThatTheScriptInstalls() throws Exception {
+        Option install = NodeCreate.class.getDeclaredField("install").getAnnotation(Option.class);
+
+        assertThat(HostScript.text()).contains("rsync:rsync", "restic:restic");
+        assertThat(String.join(" ", install.description())).contains("rsync", "restic");
     }
 }
