@@ -9,6 +9,7 @@ import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks whether this host supports overlay networks, and registers the condition that enables the driver. Repeats the
- * check while a requirement is missing.
+ * check while a requirement is missing, unless only a restart can help: with another runtime, or without root.
  */
 @Component(
         service = {HostNetworking.class, HostSupportCheck.class},
@@ -59,7 +60,7 @@ public final class HostSupportCheck implements HostNetworking {
     private final BundleContext context;
     private final HostSystem host;
     private final String daemonUser;
-    private final ScheduledThreadPoolExecutor thread = Threads.scheduler("overlay-host-check");
+    private final ScheduledThreadPoolExecutor thread;
 
     /** Serializes checks, which share one test interface. */
     private final Object probeLock = new Object();
@@ -67,6 +68,7 @@ public final class HostSupportCheck implements HostNetworking {
     private NodeRuntime runtime;
     private ServiceRegistration<Condition> registration;
     private FileChannel lock;
+    private Future<?> recheck;
     private volatile OptionalInt vxlanPort = OptionalInt.empty();
 
     /** The unmet requirements. Also empty before the first check. */
@@ -81,18 +83,14 @@ public final class HostSupportCheck implements HostNetworking {
     }
 
     public HostSupportCheck(BundleContext context, HostSystem host, String daemonUser) {
+        this(context, host, daemonUser, Threads.scheduler("overlay-host-check"));
+    }
+
+    HostSupportCheck(BundleContext context, HostSystem host, String daemonUser, ScheduledThreadPoolExecutor thread) {
+        this.thread = thread;
         this.context = context;
         this.host = host;
         this.daemonUser = daemonUser;
-        thread.scheduleWithFixedDelay(
-                () -> {
-                    if (!missingRequirements.isEmpty()) {
-                        check();
-                    }
-                },
-                RECHECK_SECONDS,
-                RECHECK_SECONDS,
-                TimeUnit.SECONDS);
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
@@ -110,6 +108,7 @@ public final class HostSupportCheck implements HostNetworking {
         if (runtime == oldRuntime) {
             runtime = null;
             missingRequirements = List.of();
+            cancelRecheck();
             unregisterCondition();
             unlock();
         }
@@ -143,8 +142,12 @@ public final class HostSupportCheck implements HostNetworking {
             missing.forEach(reason -> LOG.warn("{}{}", WARNING_PREFIX, reason));
             missingRequirements = missing;
         }
+        cancelRecheck();
         if (!missing.isEmpty()) {
             unregisterCondition();
+            if (daemonUser.equals("root")) {
+                recheck = thread.schedule(this::check, RECHECK_SECONDS, TimeUnit.SECONDS);
+            }
         } else if (registration == null) {
             registration = context.registerService(
                     Condition.class, Condition.INSTANCE, new Hashtable<>(Map.of(Condition.CONDITION_ID, CONDITION_ID)));
@@ -224,6 +227,13 @@ public final class HostSupportCheck implements HostNetworking {
     @Override
     public List<PublishedPort> portsTaken() {
         return conflictingPorts;
+    }
+
+    private void cancelRecheck() {
+        if (recheck != null) {
+            recheck.cancel(false);
+            recheck = null;
+        }
     }
 
     private void unregisterCondition() {

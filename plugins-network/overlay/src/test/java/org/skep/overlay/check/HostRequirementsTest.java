@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.RuntimeDriver;
+import org.skep.api.util.Threads;
 import org.skep.overlay.FakeMachine;
 import org.skep.overlay.host.HostSystem;
 
@@ -69,21 +73,38 @@ class HostRequirementsTest {
     void reportsRequirementsOnceRuntimeIsKnown() {
         HostSupportCheck check = new HostSupportCheck(null, machine, "root");
         assertThat(check.obstacle()).isEmpty();
-        NodeRuntime processes = new NodeRuntime() {
-            @Override
-            public String name() {
-                return "process";
-            }
-
-            @Override
-            public RuntimeDriver driver() {
-                throw new AssertionError("not used in this test");
-            }
-        };
+        NodeRuntime processes = new NamedRuntime("process");
         check.setRuntime(processes);
         assertThat(check.obstacle()).isEqualTo("the node does not use the Docker runtime");
         check.unsetRuntime(processes);
         assertThat(check.obstacle()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"docker, root, 1", "docker, alice, 0", "process, root, 0"})
+    void repeatsTheCheckOnlyIfTheResultCanChange(String runtimeName, String user, int timers) throws Exception {
+        machine.absent.add("nft");
+        ScheduledThreadPoolExecutor thread = Threads.scheduler("test");
+        HostSupportCheck check = new HostSupportCheck(null, machine, user, thread);
+        NodeRuntime runtime = new NamedRuntime(runtimeName);
+        try {
+            check.setRuntime(runtime);
+            thread.submit(() -> {}).get();
+            assertThat(check.obstacle()).isNotEmpty();
+            assertThat(thread.getQueue()).hasSize(timers);
+
+            check.unsetRuntime(runtime);
+            assertThat(thread.getQueue()).isEmpty();
+        } finally {
+            check.close();
+        }
+    }
+
+    private record NamedRuntime(String name) implements NodeRuntime {
+        @Override
+        public RuntimeDriver driver() {
+            throw new AssertionError("not used in this test");
+        }
     }
 
     private List<String> missing(OptionalInt port) throws InterruptedException {
