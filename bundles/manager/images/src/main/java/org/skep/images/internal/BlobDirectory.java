@@ -61,6 +61,8 @@ final class BlobDirectory {
     private final Set<String> claimed = new HashSet<>();
 
     private long usedBytes;
+    private int openUploads;
+    private Runnable useListener = () -> {};
     private boolean closed;
 
     private record Hold(Set<String> digests, Instant until) {}
@@ -211,6 +213,7 @@ final class BlobDirectory {
     /** Keeps blobs until {@link #markCommitted} finds the push, or the grace period ends. */
     synchronized void hold(String pushId, Collection<Blob> blobs) {
         Set<String> digests = blobs.stream().map(Blob::digest).collect(Collectors.toSet());
+        useListener.run();
         claimed.removeAll(digests);
         holds.put(pushId, new Hold(digests, clock.instant().plus(GRACE_PERIOD)));
     }
@@ -301,7 +304,28 @@ final class BlobDirectory {
     synchronized Upload startUpload(StorageLimits limits) {
         requireOpen();
         try {
-            return new Upload(stored.create("upload-" + UUID.randomUUID()), limits);
+            Upload upload = new Upload(stored.create("upload-" + UUID.randomUUID()), limits);
+            openUploads++;
+            useListener.run();
+            return upload;
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    private synchronized void endUpload() {
+        openUploads--;
+    }
+
+    /** Sets the listener for the start of each upload and hold. The listener must not block. */
+    synchronized void onUse(Runnable listener) {
+        useListener = listener;
+    }
+
+    /** Returns whether there is no blob, upload or hold. */
+    synchronized boolean isEmpty() {
+        try {
+            return openUploads == 0 && holds.isEmpty() && files().isEmpty();
         } catch (IOException e) {
             throw failed(e);
         }
@@ -389,6 +413,7 @@ final class BlobDirectory {
                 }
                 add(file, content);
                 ended = true;
+endUpload();
                 DurableFile.syncDirectory(directory);
                 return blob;
             } catch (IOException e) {
@@ -402,6 +427,7 @@ final class BlobDirectory {
                 return;
             }
             ended = true;
+endUpload();
             try {
                 file.close();
             } catch (IOException e) {

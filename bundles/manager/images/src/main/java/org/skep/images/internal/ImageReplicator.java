@@ -13,7 +13,10 @@ import org.skep.store.loop.Timers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps this manager's blobs in step with the catalog, and periodically removes expired images and uploads. */
+/**
+ * Keeps this manager's blobs in step with the catalog. While the store is not empty, periodically removes expired images
+ * and uploads.
+ */
 final class ImageReplicator implements Reconciler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ImageReplicator.class);
@@ -27,6 +30,7 @@ final class ImageReplicator implements Reconciler {
     private Timer retry = () -> {};
     private Duration retryDelay = FIRST_RETRY_DELAY;
     private boolean warned;
+    private boolean cleanupScheduled;
 
     ImageReplicator(ManagerImageStore store, UploadSessions uploads) {
         this.store = store;
@@ -40,7 +44,10 @@ final class ImageReplicator implements Reconciler {
 
     @Override
     public void resync(View view) throws InterruptedException {
-        timers.after(CLEANUP_INTERVAL, this::cleanUp);
+        cleanupScheduled = false;
+        if (!store.blobs().isEmpty()) {
+            scheduleCleanup();
+        }
         if (!view.pluginResources().withIdPrefix(RESOURCE_PREFIX).isEmpty()) {
             reconcile();
         }
@@ -53,8 +60,16 @@ final class ImageReplicator implements Reconciler {
         }
     }
 
+    /** Must run on the loop's thread. */
+    void scheduleCleanup() {
+        if (!cleanupScheduled) {
+            cleanupScheduled = true;
+            timers.after(CLEANUP_INTERVAL, this::cleanUp);
+        }
+    }
+
     private void cleanUp() throws InterruptedException {
-        timers.after(CLEANUP_INTERVAL, this::cleanUp);
+        cleanupScheduled = false;
         uploads.discardIdle();
         try {
             store.catalog().removeExpired();
@@ -81,6 +96,10 @@ final class ImageReplicator implements Reconciler {
             retryDelay = FIRST_RETRY_DELAY;
         }
         warned = !failures.isEmpty();
+        // Each manifest has a blob, so a catalog with images causes either local blobs or failures.
+        if (!failures.isEmpty() || !store.blobs().isEmpty()) {
+            scheduleCleanup();
+        }
     }
 
     private void retryWithLongerDelay() throws InterruptedException {

@@ -72,8 +72,9 @@ public final class ManagerImages {
 
     @Activate
     public void start() {
-        replicatorLoop =
-                new StoreLoop(loop, state, EnumSet.of(Kind.PLUGIN_RESOURCE), new ImageReplicator(store, uploads));
+        ImageReplicator replicator = new ImageReplicator(store, uploads);
+        replicatorLoop = new StoreLoop(loop, state, EnumSet.of(Kind.PLUGIN_RESOURCE), replicator);
+        store.blobs().onUse(() -> loop.execute(replicator::scheduleCleanup));
     }
 
     @Deactivate
