@@ -2,6 +2,9 @@ package org.skep.orchestrator.replicated;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,13 +20,18 @@ import org.skep.protocol.placement.NodeRules;
 import org.skep.store.Change;
 import org.skep.store.Store;
 import org.skep.store.View;
+import org.skep.store.loop.Loop.Timer;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
 
 /** Replaces the running replicas of drained nodes in the update order and with the parallelism of their services. */
 public final class DrainReconciler implements Reconciler {
 
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    /** Any change may unblock a drain. The changes of other services are handled together after this delay. */
+    private static final Duration RECHECK_DELAY = Duration.ofSeconds(1);
+
+    /** Timers do not follow changes of the system clock, so a wait for a deadline reads the clock this often. */
+    private static final Duration MAX_DELAY = Duration.ofMinutes(1);
 
     /** The time that the scheduler gets to reconsider pending tasks after a node has become usable. */
     private static final Duration SCHEDULER_DELAY = Duration.ofSeconds(2);
@@ -34,7 +42,8 @@ public final class DrainReconciler implements Reconciler {
     private final Set<String> serviceIds = new HashSet<>();
 
     private Timers timers;
-    private boolean polling;
+    private boolean recheckScheduled;
+    private Timer deadlineTimer = () -> {};
     private Instant nodesSettledAt = Instant.MIN;
 
     public DrainReconciler(Store store) {
@@ -48,7 +57,7 @@ public final class DrainReconciler implements Reconciler {
 
     @Override
     public void resync(View view) throws InterruptedException {
-        polling = false;
+        recheckScheduled = false;
         nodesSettledAt = timers.now().plus(SCHEDULER_DELAY);
         advance();
     }
@@ -68,11 +77,24 @@ public final class DrainReconciler implements Reconciler {
         }
         if (affected) {
             advance();
+        } else {
+            scheduleRecheck();
+        }
+    }
+
+    private void scheduleRecheck() {
+        if (!serviceIds.isEmpty() && !recheckScheduled) {
+            recheckScheduled = true;
+            timers.after(RECHECK_DELAY, () -> {
+                recheckScheduled = false;
+                advance();
+            });
         }
     }
 
     private void advance() throws InterruptedException {
         View view = store.view();
+        Instant now = timers.now();
         serviceIds.clear();
         view.nodes().all().stream()
                 .filter(node -> node.getSpec().getAvailability() == NodeSpec.Availability.DRAIN)
@@ -80,22 +102,30 @@ public final class DrainReconciler implements Reconciler {
                 .filter(TaskStates::isActive)
                 .forEach(task -> serviceIds.add(task.getServiceId()));
         // After an election, the scheduler rejects all nodes that have not connected yet.
-        boolean nodesSettled = !timers.now().isBefore(nodesSettledAt)
+        boolean nodesSettled = !now.isBefore(nodesSettledAt)
                 && view.nodes().all().stream()
                         .noneMatch(node -> node.getStatus().getState() == NodeStatus.State.UNKNOWN);
+        List<Instant> deadlines = new ArrayList<>();
         for (String id : serviceIds) {
             Optional<Service> service =
                     view.services().get(id).filter(found -> found.getSpec().hasReplicated());
             if (service.isPresent()) {
-                new ServiceDrain(store, new ServicePlan(view, service.get(), timers.now()), nodesSettled).advance();
+                ServicePlan plan = new ServicePlan(view, service.get(), timers.now());
+                ServiceDrain drain = new ServiceDrain(store, plan, nodesSettled);
+                drain.advance();
+                if (plan.isIncomplete()) {
+                    // This loop does not see all changes that free capacity, such as the removal of a config.
+                    scheduleRecheck();
+                }
+                deadlines.add(nodesSettledAt);
+                drain.deadlines().forEach(deadlines::add);
             }
         }
-        if (!serviceIds.isEmpty() && !polling) {
-            polling = true;
-            timers.after(POLL_INTERVAL, () -> {
-                polling = false;
-                advance();
-            });
-        }
+        deadlineTimer.cancel();
+        deadlines.stream()
+                .filter(time -> time.isAfter(now) && !time.equals(Instant.MAX))
+                .min(Comparator.naturalOrder())
+                .map(time -> Collections.min(List.of(time, now.plus(MAX_DELAY))))
+                .ifPresent(time -> deadlineTimer = timers.after(Duration.between(timers.now(), time), this::advance));
     }
 }

@@ -1,5 +1,6 @@
 package org.skep.orchestrator.replicated;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +75,20 @@ final class ServiceDrain {
         Optional<String> error = settings.startFirst() ? startReplacements(remaining, waiting) : stopNextTasks(waiting);
         plan.commit(store);
         storeError(remaining, error.orElse(""));
+    }
+
+    /** Returns the times at which the next step can differ although the state has not changed. Some may have passed. */
+    Stream<Instant> deadlines() {
+        Stream<Service> dependencies = service.getSpec().getDependsOnList().stream()
+                .flatMap(dependency -> plan.view().services().named(dependency.getService()).stream());
+        return Stream.concat(Stream.of(service), dependencies)
+                .flatMap(owner -> plan.view().tasks().ofService(owner.getId()).stream()
+                        .filter(TaskStates::isActive)
+                        .flatMap(task -> Stream.of(
+                                Times.instant(task.getDrainFailure().getRetryAt()),
+                                task.getStatus().getState() == TaskState.RUNNING
+                                        ? SlotHealthRules.stableAt(task, owner)
+                                        : SlotHealthRules.startDeadline(task, owner))));
     }
 
     private Stream<Task> activeTasks() {

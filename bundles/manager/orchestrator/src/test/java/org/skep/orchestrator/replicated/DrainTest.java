@@ -1,8 +1,11 @@
 package org.skep.orchestrator.replicated;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,6 +25,8 @@ import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.UpdateConfig;
 import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.protocol.UpdateStatus;
+import org.skep.store.loop.Loop;
+import org.skep.store.loop.Timers;
 import org.skep.store.volume.DrainRules;
 
 class DrainTest {
@@ -242,6 +247,35 @@ class DrainTest {
         swarm.advance(Duration.ofSeconds(22));
 
         assertThat(errors()).singleElement().asString().startsWith("task web.1 did not start in time");
+    }
+
+    @Test
+    void blockedDrainSetsNoTimer() throws Exception {
+        createAndDrain(2, UpdateOrder.STOP_FIRST, 1, TaskState.PREPARING);
+        swarm.advance(Duration.ofHours(1));
+        assertThat(runningOn()).containsExactly("n1");
+        List<Duration> delays = new ArrayList<>();
+        Loop loop = swarm.loops.open("drain");
+        DrainReconciler reconciler = new DrainReconciler(swarm.store);
+        reconciler.attach(new Timers() {
+            @Override
+            public Instant now() {
+                return loop.now();
+            }
+
+            @Override
+            public Loop.Timer after(Duration delay, Step step) {
+                delays.add(delay);
+                return loop.after(delay, () -> assertThatCode(step::run).doesNotThrowAnyException());
+            }
+        });
+        reconciler.resync(swarm.store.view());
+        swarm.advance(Duration.ofSeconds(10));
+        delays.clear();
+
+        swarm.advance(Duration.ofMinutes(5));
+
+        assertThat(delays).isEmpty();
     }
 
     @Test
