@@ -11,13 +11,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.network.Cidr;
+import org.skep.api.util.ChildProcess;
 
 /** Runs commands and reads kernel state on the local Linux host. */
 public final class LinuxHostSystem implements HostSystem {
@@ -58,41 +59,17 @@ public final class LinuxHostSystem implements HostSystem {
                 findProgram(command[0])
                         .orElseThrow(() -> commandFailed(command, "not found"))
                         .toString());
-        Path output = null;
         try {
-            // Use a file: with a pipe, a program that prints many errors would block while its input is still being
-            // written.
-            output = Files.createTempFile("skep-overlay", ".out");
-            Process process = new ProcessBuilder(arguments)
-                    .redirectErrorStream(true)
-                    .redirectOutput(output.toFile())
-                    .start();
-            try {
-                writeInput(process, input);
-                if (!process.waitFor(COMMAND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                    throw commandFailed(command, "timed out after " + COMMAND_TIMEOUT.toSeconds() + " s");
-                }
-            } finally {
-                process.destroyForcibly();
+            ChildProcess.Result result = ChildProcess.run(
+                    new ProcessBuilder(arguments), input.getBytes(StandardCharsets.US_ASCII), COMMAND_TIMEOUT);
+            if (result.status() != 0) {
+                throw commandFailed(command, reason(result.output(), result.status()));
             }
-            String text = Files.readString(output, StandardCharsets.ISO_8859_1);
-            if (process.exitValue() != 0) {
-                throw commandFailed(command, reason(text, process.exitValue()));
-            }
-            return text;
+            return result.output();
+        } catch (TimeoutException e) {
+            throw commandFailed(command, "timed out after " + COMMAND_TIMEOUT.toSeconds() + " s");
         } catch (IOException e) {
             throw commandFailed(command, IoReasons.of(e));
-        } finally {
-            delete(output);
-        }
-    }
-
-    private static void writeInput(Process process, String input) {
-        try (var standardInput = process.getOutputStream()) {
-            standardInput.write(input.getBytes(StandardCharsets.US_ASCII));
-        } catch (IOException e) {
-            // The exit status and the output explain why the program stopped reading.
-            return;
         }
     }
 
@@ -107,12 +84,6 @@ public final class LinuxHostSystem implements HostSystem {
 
     private static SkepException commandFailed(String[] command, String reason) {
         return SkepException.external(COMMAND_FAILED, command[0] + ": " + reason, "", null);
-    }
-
-    private static void delete(Path file) {
-        if (file != null && !file.toFile().delete()) {
-            file.toFile().deleteOnExit();
-        }
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.ChildProcess;
 import org.skep.api.util.Threads;
 
 /** An installed program that a check asks for its version or status. */
@@ -50,8 +51,7 @@ public record Program(Path file) {
         } catch (ExecutionException e) {
             throw new IOException("cannot read the output of " + file, e.getCause());
         } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
+            ChildProcess.kill(process);
         }
     }
 

@@ -10,10 +10,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.skep.api.util.ChildProcess;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -135,55 +136,26 @@ public final class SystemMounter implements Mounter {
     }
 
     private static void run(List<String> command, Duration timeout) throws InterruptedException {
-        Path output = null;
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().put("LC_ALL", "C");
         try {
-            // Send the output to a file, because reading a pipe would block while the command hangs in the kernel.
-            output = Files.createTempFile("skep-mount", ".out");
-            ProcessBuilder builder = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectInput(
-                            ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-                    .redirectOutput(output.toFile());
-            builder.environment().put("LC_ALL", "C");
-            await(builder.start(), output, timeout);
+            ChildProcess.Result result = ChildProcess.run(builder, new byte[0], timeout);
+            if (result.status() != 0) {
+                throw new MountException(reason(result.output(), result.status()));
+            }
+        } catch (TimeoutException e) {
+            throw new MountException("no answer in " + timeout.toSeconds() + " s");
         } catch (IOException e) {
             throw new MountException("cannot run " + command.get(0) + ": " + e.getMessage());
-        } finally {
-            delete(output);
         }
     }
 
-    private static void await(Process process, Path output, Duration timeout) throws IOException, InterruptedException {
-        try {
-            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new MountException("no answer in " + timeout.toSeconds() + " s");
-            }
-            if (process.exitValue() != 0) {
-                throw new MountException(
-                        reason(new String(Files.readAllBytes(output), StandardCharsets.UTF_8), process));
-            }
-        } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
-        }
-    }
-
-    private static void delete(Path file) {
-        try {
-            if (file != null) {
-                Files.deleteIfExists(file);
-            }
-        } catch (IOException e) {
-            LOG.debug("cannot delete {}", file, e);
-        }
-    }
-
-    private static String reason(String output, Process process) {
+    private static String reason(String output, int status) {
         String reason = output.lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())
                 .distinct()
                 .collect(Collectors.joining("; "));
-        return reason.isEmpty() ? "exit status " + process.exitValue() : reason;
+        return reason.isEmpty() ? "exit status " + status : reason;
     }
 }

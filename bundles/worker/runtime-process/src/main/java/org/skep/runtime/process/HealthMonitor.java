@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.HealthCheck;
+import org.skep.api.util.ChildProcess;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,8 +113,7 @@ final class HealthMonitor {
                 if (failure == null) {
                     onResult(ended.exitValue() == 0, "exit " + ended.exitValue());
                 } else {
-                    process.descendants().forEach(ProcessHandle::destroyForcibly);
-                    process.destroyForcibly();
+                    ChildProcess.kill(process);
                     onResult(false, "no answer in " + timeout.toMillis() + " ms");
                 }
             });
