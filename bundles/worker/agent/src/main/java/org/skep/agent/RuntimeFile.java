@@ -1,13 +1,14 @@
 package org.skep.agent;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import org.skep.agent.state.TaskStateStore;
+import org.skep.api.file.DurableFile;
 import org.skep.api.node.NodeConfig.RuntimeChoice;
 import org.skep.protocol.Task;
 import org.skep.protocol.worker.WorkerTask;
@@ -93,10 +94,8 @@ final class RuntimeFile {
     }
 
     private void write(String choice) {
-        Path temporary = file.resolveSibling("runtime.new");
         try {
-            Files.writeString(temporary, choice + "\n");
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.writeWithoutSync(file, (choice + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             LOG.warn("cannot save the runtime name to {}: {}", file, e.toString());
         }

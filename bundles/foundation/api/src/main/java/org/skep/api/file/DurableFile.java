@@ -13,8 +13,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Crash-safe operations on small files. Each change is synced to disk before the call returns. Callers must ensure that
- * a file has only one writer at a time.
+ * Crash-safe operations on small files. Except in {@link #writeWithoutSync}, each change is synced to disk before the
+ * call returns. Callers must ensure that a file has only one writer at a time.
  */
 public final class DurableFile {
 
@@ -58,6 +58,18 @@ public final class DurableFile {
     /** Like {@link #write(Path, ByteBuffer...)}. */
     public static void write(Path file, byte[] content) throws IOException {
         write(file, ByteBuffer.wrap(content));
+    }
+
+    /** Like {@link #write(Path, byte[])}, but with the default permissions, and a host crash may lose the content. */
+    public static void writeWithoutSync(Path file, byte[] content) throws IOException {
+        Path temporary = Files.write(file.resolveSibling(file.getFileName() + TEMP_SUFFIX), content);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Atomically renames a file or directory, which replaces the target, and syncs the target's directory. */
+    public static void rename(Path source, Path target) throws IOException {
+        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+        syncDirectory(target.getParent());
     }
 
     /**

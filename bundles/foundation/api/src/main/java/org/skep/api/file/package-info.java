@@ -1,5 +1,5 @@
 /** File utilities for drivers and Skep's own bundles: crash-safe writes, text input and error messages. */
-@Version("0.2.0")
+@Version("0.3.0")
 @Export
 package org.skep.api.file;
 

@@ -47,4 +47,17 @@ class DurableFileTest {
         assertThat(taken.resolve("sub")).isDirectory();
         assertThat(directory.resolve("role.new")).doesNotExist();
     }
+
+    @Test
+    void renameAndUnsyncedWriteReplaceTheTarget() throws IOException {
+        Path file = Files.writeString(directory.resolve("role"), "viewer");
+        Files.writeString(directory.resolve("role.new"), "a longer leftover");
+
+        DurableFile.writeWithoutSync(file, "admin".getBytes());
+        assertThat(file).hasContent("admin");
+
+        DurableFile.rename(Files.writeString(directory.resolve("draft"), "operator"), file);
+        assertThat(file).hasContent("operator");
+        assertThat(directory).isDirectoryNotContaining(path -> !path.equals(file));
+    }
 }

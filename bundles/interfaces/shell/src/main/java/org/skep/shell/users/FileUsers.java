@@ -220,8 +220,7 @@ public final class FileUsers implements Users {
             write(staging.resolve(KEYS_FILE), "");
             // An earlier user with this name may have left a history file.
             Files.deleteIfExists(historyDirectory.resolve(name));
-            Files.move(staging, userDirectory, StandardCopyOption.ATOMIC_MOVE);
-            DurableFile.syncDirectory(directory);
+            DurableFile.rename(staging, userDirectory);
         } catch (IOException e) {
             delete(staging);
             throw ioError("add user '" + name + "'", e);

@@ -6,7 +6,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import org.skep.api.file.DirectoryTree;
@@ -57,8 +56,7 @@ public final class StateFiles {
     /** Marks the node as leaving by renaming the record, which also works on a full disk. */
     public void markLeaving() throws IOException {
         if (Files.exists(record)) {
-            Files.move(record, leavingRecordFile, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            DurableFile.syncDirectory(directory);
+            DurableFile.rename(record, leavingRecordFile);
         }
     }
 
@@ -77,8 +75,8 @@ public final class StateFiles {
                 return Optional.empty();
             }
         }
-        Path kept = Files.move(images, directory.resolve(IMAGES_DIR + "-" + nodeId), StandardCopyOption.ATOMIC_MOVE);
-        DurableFile.syncDirectory(directory);
+        Path kept = directory.resolve(IMAGES_DIR + "-" + nodeId);
+        DurableFile.rename(images, kept);
         return Optional.of(kept);
     }
 
@@ -110,8 +108,7 @@ public final class StateFiles {
         Path oldRaftDirectory = directory.resolve(OLD_RAFT_DIR);
         DirectoryTree.delete(oldRaftDirectory);
         if (Files.exists(raftDirectory)) {
-            Files.move(raftDirectory, oldRaftDirectory, StandardCopyOption.ATOMIC_MOVE);
-            DurableFile.syncDirectory(directory);
+            DurableFile.rename(raftDirectory, oldRaftDirectory);
         }
         DirectoryTree.delete(oldRaftDirectory);
     }

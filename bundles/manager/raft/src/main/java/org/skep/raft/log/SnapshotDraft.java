@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.skep.api.file.DurableFile;
 
@@ -77,13 +76,7 @@ public final class SnapshotDraft {
 
     /** Atomically replaces the current snapshot with this draft. */
     void publish() throws IOException {
-        Path directory = file.getParent();
-        Files.move(
-                file,
-                SnapshotFile.path(directory),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
-        DurableFile.syncDirectory(directory);
+        DurableFile.rename(file, SnapshotFile.path(file.getParent()));
     }
 
     /** Deletes an unused draft, to free disk space for the log. */

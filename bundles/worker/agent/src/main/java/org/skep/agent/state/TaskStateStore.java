@@ -6,12 +6,12 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.skep.agent.support.BootId;
 import org.skep.api.file.DirectoryTree;
+import org.skep.api.file.DurableFile;
 import org.skep.api.node.SwarmMembership;
 import org.skep.protocol.worker.WorkerTask;
 import org.slf4j.Logger;
@@ -98,10 +98,8 @@ public final class TaskStateStore {
 
     public void save(WorkerTask task) {
         Path file = file(task.getTask().getId());
-        Path temporary = file.resolveSibling(file.getFileName() + TEMP_SUFFIX);
         try {
-            Files.write(temporary, TaskRegistryAuth.withoutAuth(task).toByteArray());
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.writeWithoutSync(file, TaskRegistryAuth.withoutAuth(task).toByteArray());
         } catch (IOException e) {
             LOG.warn("cannot write the state of a task to {}: {}", file, e.toString());
         }

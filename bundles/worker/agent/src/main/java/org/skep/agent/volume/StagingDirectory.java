@@ -72,8 +72,7 @@ public record StagingDirectory(Path volume, Path path) {
 
     /** Replaces the volume's directory atomically. The kernel refuses that unless the volume's directory is empty. */
     public void install() throws IOException {
-        Files.move(path, volume, StandardCopyOption.ATOMIC_MOVE);
-        DurableFile.syncDirectory(volume.getParent());
+        DurableFile.rename(path, volume);
     }
 
     /** Writes a restore's download to disk, which restic does not do, and deletes the leftovers of an earlier restore. */
@@ -100,8 +99,7 @@ public record StagingDirectory(Path volume, Path path) {
     void rollBack() throws IOException {
         if (Files.exists(replaced()) && Files.exists(path) && !entries().isEmpty()) {
             // This also replaces an empty directory that the engine has created meanwhile.
-            Files.move(replaced(), volume, StandardCopyOption.ATOMIC_MOVE);
-            DurableFile.syncDirectory(volume.getParent());
+            DurableFile.rename(replaced(), volume);
         }
     }
 

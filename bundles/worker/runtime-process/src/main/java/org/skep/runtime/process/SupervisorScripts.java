@@ -9,12 +9,12 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
+import org.skep.api.file.DurableFile;
 
 /**
  * Runs the helper scripts that start tasks, health checks and exec commands, and sends signals. The scripts let tasks
@@ -46,9 +46,7 @@ final class SupervisorScripts {
 
     private void install(String script) throws IOException {
         try (InputStream source = SupervisorScripts.class.getResourceAsStream(script)) {
-            Path temporary = scriptDirectory.resolve(script + ".new");
-            Files.copy(source, temporary, StandardCopyOption.REPLACE_EXISTING);
-            Files.move(temporary, scriptDirectory.resolve(script), StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.writeWithoutSync(scriptDirectory.resolve(script), source.readAllBytes());
         }
     }
 

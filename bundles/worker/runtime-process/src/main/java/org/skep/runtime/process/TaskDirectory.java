@@ -1,16 +1,17 @@
 package org.skep.runtime.process;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.skep.api.file.DirectoryTree;
+import org.skep.api.file.DurableFile;
 
 /** The directory of a task. The daemon and the task's supervisor communicate through its files. */
 record TaskDirectory(Path path) {
@@ -108,8 +109,6 @@ record TaskDirectory(Path path) {
     }
 
     private void write(String name, String content) throws IOException {
-        Path temporary = path.resolve(name + ".new");
-        Files.writeString(temporary, content);
-        Files.move(temporary, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.writeWithoutSync(path.resolve(name), content.getBytes(StandardCharsets.UTF_8));
     }
 }
