@@ -16,6 +16,7 @@ import org.eclipse.jgit.lib.ObjectReader;
 import org.eclipse.jgit.revwalk.RevCommit;
 import org.eclipse.jgit.treewalk.TreeWalk;
 import org.skep.api.SkepException;
+import org.skep.api.file.TarWriter;
 
 /** Converts a directory of a commit to a compressed archive in memory. */
 final class TreeArchiver {
@@ -43,7 +44,8 @@ final class TreeArchiver {
         ObjectId tree = findTree(commit, directory);
         try (OutputStream out = new BufferedOutputStream(new GZIPOutputStream(archive));
                 TreeWalk walk = new TreeWalk(objects)) {
-            TarWriter tar = new TarWriter(out, commit.name(), commit.getCommitTime());
+            TarWriter tar = new TarWriter(out, commit.getCommitTime());
+            tar.comment(commit.name());
             walk.addTree(tree);
             for (int entries = 1; walk.next(); entries++) {
                 if (Thread.interrupted()) {
@@ -97,7 +99,9 @@ final class TreeArchiver {
                 && text(content, MAX_LFS_POINTER_BYTES).startsWith(LFS_POINTER)) {
             throw invalid(path + " is stored in Git LFS, which is not supported", "commit the file itself");
         } else {
-            tar.file(path, FileMode.EXECUTABLE_FILE.equals(mode.getBits()), content);
+            try (InputStream in = content.openStream()) {
+                tar.file(path, FileMode.EXECUTABLE_FILE.equals(mode.getBits()) ? 0755 : 0644, content.getSize(), in);
+            }
         }
     }
 

@@ -1,4 +1,4 @@
-/** File utilities for drivers and Skep's own bundles: crash-safe writes, text input and error messages. */
+/** File utilities for drivers and Skep's own bundles: crash-safe writes, text input, tar and error messages. */
 @Version("0.3.0")
 @Export
 package org.skep.api.file;
