@@ -4,7 +4,6 @@ import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.skep.alerts.LocalViews;
 import org.skep.alerts.state.Silence;
 import org.skep.api.command.Candidates;
 import org.skep.api.swarm.Resource;
@@ -23,7 +22,7 @@ public final class SilencePatterns extends Candidates {
 
     @Override
     protected List<String> values() {
-        return LocalViews.of(swarm).stream()
+        return swarm.findLocalView().stream()
                 .flatMap(view -> view.resources(Silence.TYPE).stream())
                 .map(Resource::name)
                 .toList();

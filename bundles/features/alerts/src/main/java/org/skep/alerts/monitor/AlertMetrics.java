@@ -6,7 +6,6 @@ import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.skep.alerts.LocalViews;
 import org.skep.alerts.state.Alert;
 import org.skep.alerts.state.NotifierStatus;
 import org.skep.alerts.text.Texts;
@@ -33,7 +32,7 @@ public final class AlertMetrics implements MetricSource {
 
     @Override
     public List<Metric> metrics() {
-        return LocalViews.of(swarm).map(AlertMetrics::collect).orElse(List.of());
+        return swarm.findLocalView().map(AlertMetrics::collect).orElse(List.of());
     }
 
     private static List<Metric> collect(SwarmView view) {

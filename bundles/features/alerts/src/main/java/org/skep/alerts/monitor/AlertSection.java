@@ -6,7 +6,6 @@ import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.skep.alerts.LocalViews;
 import org.skep.alerts.state.AlertStatus;
 import org.skep.api.alert.Condition;
 import org.skep.api.alert.Severity;
@@ -46,7 +45,7 @@ public final class AlertSection implements DashboardSection {
 
     @Override
     public Content content(Page page, String subject) {
-        return LocalViews.of(swarm).map(view -> content(page, view)).orElse(Content.EMPTY);
+        return swarm.findLocalView().map(view -> content(page, view)).orElse(Content.EMPTY);
     }
 
     private Content content(Page page, SwarmView view) {

@@ -5,7 +5,6 @@ import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.skep.alerts.LocalViews;
 import org.skep.alerts.state.AlertStatus;
 import org.skep.api.command.StatusSource;
 import org.skep.api.swarm.Swarm;
@@ -23,7 +22,7 @@ public final class FiringAlerts implements StatusSource {
 
     @Override
     public List<String> warnings() {
-        return LocalViews.of(swarm).flatMap(view -> describe(AlertStatus.all(view, swarm.now()))).stream()
+        return swarm.findLocalView().flatMap(view -> describe(AlertStatus.all(view, swarm.now()))).stream()
                 .toList();
     }
 

@@ -3,10 +3,12 @@ package org.skep.api.swarm;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.osgi.annotation.versioning.ProviderType;
+import org.skep.api.SkepException;
 import org.skep.api.runtime.TaskUsage;
 
 /**
@@ -20,12 +22,21 @@ public interface Swarm {
     /**
      * Returns the state, including all acknowledged changes.
      *
-     * @throws org.skep.api.SkepException {@code NO_LEADER}
+     * @throws SkepException {@code NO_LEADER}
      */
     SwarmView view() throws InterruptedException;
 
     /** Returns this manager's copy of the state, which may be stale. Does not contact the leader. */
     SwarmView localView();
+
+    /** Like {@link #localView}, for code that also runs on workers. Returns empty if this node has no copy. */
+    default Optional<SwarmView> findLocalView() {
+        try {
+            return Optional.of(localView());
+        } catch (SkepException e) {
+            return Optional.empty();
+        }
+    }
 
     /**
      * Runs a function on the calling thread, and commits the function's changes atomically. If an object that the
@@ -36,7 +47,7 @@ public interface Swarm {
      * of which 256 KiB can be events.
      *
      * @return the result of the function
-     * @throws org.skep.api.SkepException {@code NO_LEADER}, {@code OUTCOME_UNKNOWN}, {@code FORBIDDEN},
+     * @throws SkepException {@code NO_LEADER}, {@code OUTCOME_UNKNOWN}, {@code FORBIDDEN},
      *     {@code QUOTA_EXCEEDED}, {@code OUT_OF_SEQUENCE} after repeated conflicts, or the error of an invalid change
      */
     <T> T compute(Function<SwarmTransaction, T> change) throws InterruptedException;
