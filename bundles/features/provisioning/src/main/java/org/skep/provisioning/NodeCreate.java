@@ -61,9 +61,8 @@ public final class NodeCreate implements ShellCommand, Validatable {
 
     @Option(
             names = "--install",
-            description =
-                    "Install Java, a container engine, Buildx, HAProxy, network tools, rsync and restic"
- + " from the host's repositories if missing")
+            description = "Install Java, a container engine, Buildx, HAProxy, network tools, rsync and restic"
+                    + " from the host's repositories if missing")
     private boolean install;
 
     @Option(

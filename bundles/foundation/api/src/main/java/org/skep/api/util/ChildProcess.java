@@ -27,7 +27,9 @@ public final class ChildProcess {
             throws IOException, InterruptedException, TimeoutException {
         Path output = Files.createTempFile("skep-program", ".out");
         try {
-            Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+            Process process = builder.redirectErrorStream(true)
+                    .redirectOutput(output.toFile())
+                    .start();
             try (OutputStream standardInput = process.getOutputStream()) {
                 standardInput.write(input);
             } catch (IOException e) {

@@ -190,8 +190,8 @@ class LocalSwarmBundlesTest {
         });
 
         assertThatThrownBy(() -> bundles.bring("two", jar("2.0.0")))
-                .hasMessageStartingWith("a has changed, but the next start of skepd may undo the change: cannot delete "
-                        + previous);
+                .hasMessageStartingWith(
+                        "a has changed, but the next start of skepd may undo the change: cannot delete " + previous);
         assertThat(bundles.present().get("a").digest())
                 .as("without a digest, the node repeats the update")
                 .isEmpty();

@@ -413,7 +413,7 @@ final class BlobDirectory {
                 }
                 add(file, content);
                 ended = true;
-endUpload();
+                endUpload();
                 DurableFile.syncDirectory(directory);
                 return blob;
             } catch (IOException e) {
@@ -427,7 +427,7 @@ endUpload();
                 return;
             }
             ended = true;
-endUpload();
+            endUpload();
             try {
                 file.close();
             } catch (IOException e) {

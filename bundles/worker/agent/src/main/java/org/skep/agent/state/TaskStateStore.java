@@ -99,7 +99,8 @@ public final class TaskStateStore {
     public void save(WorkerTask task) {
         Path file = file(task.getTask().getId());
         try {
-            DurableFile.writeWithoutSync(file, TaskRegistryAuth.withoutAuth(task).toByteArray());
+            DurableFile.writeWithoutSync(
+                    file, TaskRegistryAuth.withoutAuth(task).toByteArray());
         } catch (IOException e) {
             LOG.warn("cannot write the state of a task to {}: {}", file, e.toString());
         }
