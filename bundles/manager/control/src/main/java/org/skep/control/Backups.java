@@ -1,12 +1,36 @@
 package org.skep.control;
 
+import java.time.InstantSource;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.protocol.control.ListRequest;
+import org.skep.protocol.control.RestoreObjectsRequest;
+import org.skep.protocol.control.StackChangeList;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.stack.StackChange;
+import org.skep.protocol.store.ObjectChange;
+import org.skep.protocol.store.ObjectChange.ObjectCase;
 import org.skep.store.backup.Backup;
+import org.skep.store.backup.Inventory;
 
 /** Creates and restores backups of the swarm. */
-public interface Backups {
+public record Backups(LeaderStub api, Supplier<String> localNodeId, InstantSource clock) {
+
+    /** The largest gRPC message that other managers accept. */
+    private static final int MAX_MESSAGE_BYTES = 4_000_000;
+
+    private static final Set<ObjectCase> USER_OBJECT_KINDS = EnumSet.of(
+            ObjectCase.SERVICE,
+            ObjectCase.NETWORK,
+            ObjectCase.VOLUME,
+            ObjectCase.SECRET,
+            ObjectCase.CONFIG,
+            ObjectCase.REVISION,
+            ObjectCase.PLUGIN_RESOURCE);
 
     /**
      * Takes a snapshot of the swarm's state, including its secrets and the CA's private key.
@@ -14,21 +38,68 @@ public interface Backups {
      * @param host the host name of this node
      * @param version the Skep version of this node
      */
-    Backup take(String host, String version);
+    public Backup take(String host, String version) {
+        Backup backup = Backup.of(
+                clock.instant(),
+                host,
+                version,
+                api.list(
+                        leader -> leader.listObjects(ListRequest.getDefaultInstance()),
+                        part -> part.getObjectsList().stream()
+                                .map(Inventory::compact)
+                                .toList()));
+        if (backup.objects().cluster().isEmpty()) {
+            throw SkepException.state(ErrorCodes.NO_LEADER, "the swarm is still starting", "try again in a moment");
+        }
+        return backup;
+    }
 
     /**
      * Atomically restores the services, networks, volumes, secrets and configs of a backup of this swarm. Objects are
      * matched by name. Objects that were created after the backup are kept.
      *
      * @param dryRun true to report the changes without making them
-     * @throws org.skep.api.SkepException {@code OTHER_SWARM} if the backup is from a different swarm, or the error of
+     * @throws SkepException {@code OTHER_SWARM} if the backup is from a different swarm, or the error of
      *     an object that cannot be restored
      */
-    List<StackChange> restore(Backup backup, boolean dryRun, Requester by);
+    public List<StackChange> restore(Backup backup, boolean dryRun, Requester by) {
+        return restoreStack("", backup, dryRun, by);
+    }
 
     /**
      * Like {@link #restore}, for one stack. Also removes the stack's newer services, and makes each volume that has a
      * pending restore in the backup wait for that restore.
      */
-    List<StackChange> restoreStack(String stack, Backup backup, boolean dryRun, Requester by);
+    public List<StackChange> restoreStack(String stack, Backup backup, boolean dryRun, Requester by) {
+        RestoreObjectsRequest request = RestoreObjectsRequest.newBuilder()
+                .setClusterId(backup.cluster().getId())
+                .addAllObjects(Inventory.of(backup.objects())
+                        .filter(Backups::isUserObject)
+                        .toList())
+                .setStack(stack)
+                .setDryRun(dryRun)
+                .setBy(by)
+                .build();
+        if (request.getSerializedSize() > MAX_MESSAGE_BYTES) {
+            requireLocalLeader(request.getSerializedSize());
+        }
+        return api.list(leader -> leader.restoreObjects(request), StackChangeList::getChangesList);
+    }
+
+    private static boolean isUserObject(ObjectChange object) {
+        return USER_OBJECT_KINDS.contains(object.getObjectCase())
+                && (!object.hasRevision() || object.getRevision().hasStack());
+    }
+
+    /** Fails unless this node is the leader. A call to the local leader has no message size limit. */
+    private void requireLocalLeader(int size) {
+        String leader = new Clusters(api).managers().getLeader();
+        if (!leader.equals(localNodeId.get())) {
+            throw SkepException.state(
+                    "TOO_LARGE",
+                    "the backup has " + size
+                            + " bytes of services, secrets and configs, too many to send to the leader",
+                    "run it on the leader, node " + leader);
+        }
+    }
 }

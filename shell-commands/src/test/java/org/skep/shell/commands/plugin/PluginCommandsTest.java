@@ -58,7 +58,7 @@ class PluginCommandsTest {
         assertThat(run(new PluginUpdate(control, control.plugins), "-d", "scratch", "next.jar"))
                 .isEqualTo("scratch 2.0.0 is being installed on 2 nodes");
         assertThat(run(new PluginRm(control), "scratch")).isEqualTo("scratch");
-        assertThat(control.plugins.list()).isEmpty();
+        assertThat(control.plugins().list()).isEmpty();
     }
 
     @Test
@@ -172,7 +172,7 @@ class PluginCommandsTest {
         assertThatThrownBy(() -> run(new PluginRm(control), "scratch")).hasMessageContaining("not confirmed");
 
         assertThat(session.stderr()).contains("Network driver vlan is used by service web. ");
-        assertThat(control.plugins.list()).hasSize(1);
+        assertThat(control.plugins().list()).hasSize(1);
     }
 
     @Test
@@ -216,7 +216,7 @@ class PluginCommandsTest {
     void rejectsFileThatIsNotABundle() {
         assertThatThrownBy(() -> run(new PluginInstall(control, control.plugins), "notes.txt"))
                 .hasMessage("notes.txt is not a bundle: it is not a jar file");
-        assertThat(control.plugins.list()).isEmpty();
+        assertThat(control.plugins().list()).isEmpty();
         assertThatThrownBy(() -> run(new PluginUpdate(control, control.plugins), "gone", "next.jar"))
                 .hasMessage("no such plugin: gone");
     }

@@ -20,9 +20,11 @@ import org.skep.control.HostAccessGuard;
 import org.skep.control.Images;
 import org.skep.control.Logs;
 import org.skep.control.Nodes;
+import org.skep.control.Plugins;
 import org.skep.control.Registries;
 import org.skep.control.ServiceChanges;
 import org.skep.control.TaskAccess;
+import org.skep.control.Upgrades;
 import org.skep.control.status.ServiceState;
 import org.skep.control.testing.FakeLeader;
 import org.skep.control.testing.StubControl;
@@ -109,8 +111,8 @@ public final class FakeControl extends StubControl {
     public final FakeUpgrades upgrades = new FakeUpgrades(leader);
     public final FakeCluster cluster = new FakeCluster(leader, upgrades);
     public final FakeTaskAccess taskAccess = new FakeTaskAccess();
-    public final FakeBackups backups = new FakeBackups();
-    public final FakeRegistries registries = new FakeRegistries();
+    public final FakeBackups backups = new FakeBackups(leader);
+    public final FakeRegistries registries = new FakeRegistries(leader);
     public final FakePlugins plugins = new FakePlugins(leader, nodes);
 
     public Optional<Instant> eventsSince = Optional.empty();
@@ -294,7 +296,7 @@ public final class FakeControl extends StubControl {
 
     @Override
     public Backups backups() {
-        return backups;
+        return new Backups(leader(), () -> Fakes.NODE, () -> Instant.parse("2026-12-23T14:00:00Z"));
     }
 
     @Override
@@ -313,18 +315,18 @@ public final class FakeControl extends StubControl {
     }
 
     @Override
-    public FakeUpgrades upgrades() {
-        return upgrades;
+    public Upgrades upgrades() {
+        return new Upgrades(leader(), FakeUpgrades::take, release -> {});
     }
 
     @Override
-    public FakePlugins plugins() {
-        return plugins;
+    public Plugins plugins() {
+        return new Plugins(leader(), FakePlugins::replicate, () -> false);
     }
 
     @Override
     public Registries registries() {
-        return registries;
+        return new Registries(leader(), () -> {});
     }
 
     @Override

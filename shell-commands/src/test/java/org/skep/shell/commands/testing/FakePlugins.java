@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
-import org.skep.control.Plugins;
 import org.skep.control.testing.FakeLeader;
 import org.skep.protocol.Node;
 import org.skep.protocol.control.ControlGrpc;
@@ -14,10 +13,11 @@ import org.skep.protocol.extension.ExtensionStatus;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.plugin.HostPlugin;
+import org.skep.protocol.plugin.PluginList;
 import org.skep.protocol.plugin.SwarmPlugin;
 
 /** Fake plug-ins that install on all nodes immediately. A jar is text such as {@code NAME VERSION}. */
-public final class FakePlugins implements Plugins, SwarmBundles {
+public final class FakePlugins implements SwarmBundles {
 
     private final List<SwarmPlugin> all = new ArrayList<>();
     private final List<Node> nodes;
@@ -37,15 +37,23 @@ public final class FakePlugins implements Plugins, SwarmBundles {
         leader.onChange(ControlGrpc.getRemovePluginMethod(), request -> all.remove(get(request.getReference())));
         leader.onChange(ControlGrpc.getSetPluginSettingsMethod(), settingsRequests::add);
         leader.onChange(ControlGrpc.getPurgePluginMethod(), request -> statuses.remove(request.getPlugin()));
+        leader.on(
+                ControlGrpc.getListPluginsMethod(),
+                request -> PluginList.newBuilder().addAllPlugins(all).build());
+        leader.on(ControlGrpc.getGetPluginMethod(), request -> get(request.getReference()));
+        leader.on(ControlGrpc.getCreatePluginMethod(), this::install);
+        leader.on(ControlGrpc.getUpdatePluginMethod(), this::update);
+        leader.on(ControlGrpc.getGetExtensionStatusMethod(), request -> status(request.getReference()));
     }
 
-    @Override
-    public List<SwarmPlugin> list() {
-        return all;
+    static FileReference replicate(byte[] jar) {
+        return FileReference.newBuilder()
+                .setDigest(new String(jar))
+                .setSize(jar.length)
+                .build();
     }
 
-    @Override
-    public SwarmPlugin get(String reference) {
+    private SwarmPlugin get(String reference) {
         return all.stream()
                 .filter(plugin ->
                         plugin.getName().equals(reference) || plugin.getId().equals(reference))
@@ -53,11 +61,9 @@ public final class FakePlugins implements Plugins, SwarmBundles {
                 .orElseThrow(() -> SkepException.state("NOT_FOUND", "no such plugin: " + reference, ""));
     }
 
-    @Override
-    public SwarmPlugin install(SwarmPlugin plugin, byte[] jar) {
+    private SwarmPlugin install(SwarmPlugin plugin) {
         SwarmPlugin whole = plugin.toBuilder()
                 .setId("plugin" + (all.size() + 1) + "aaaaaaaaaaaaaaaaaa")
-                .setFile(FileReference.newBuilder().setDigest(new String(jar)).setSize(jar.length))
                 .setCreatedAt(Fakes.ago(60))
                 .setUpdatedAt(Fakes.ago(60))
                 .build();
@@ -66,10 +72,9 @@ public final class FakePlugins implements Plugins, SwarmBundles {
         return whole;
     }
 
-    @Override
-    public SwarmPlugin update(SwarmPlugin plugin, byte[] jar) {
+    private SwarmPlugin update(SwarmPlugin plugin) {
         all.removeIf(other -> other.getName().equals(plugin.getName()));
-        return install(plugin, jar);
+        return install(plugin);
     }
 
     private void reportOnAllNodes(SwarmPlugin plugin) {
@@ -90,8 +95,7 @@ public final class FakePlugins implements Plugins, SwarmBundles {
         throw new UnsupportedOperationException();
     }
 
-    @Override
-    public ExtensionStatus status(String reference) {
+    private ExtensionStatus status(String reference) {
         String owner =
                 statuses.containsKey(reference) ? reference : get(reference).getBundle();
         return statuses.getOrDefault(owner, ExtensionStatus.getDefaultInstance()).toBuilder()

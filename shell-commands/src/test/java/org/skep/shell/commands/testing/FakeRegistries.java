@@ -12,11 +12,12 @@ import org.skep.api.runtime.NodeImages;
 import org.skep.api.runtime.RegistryCredentials;
 import org.skep.api.runtime.ResolvedImage;
 import org.skep.control.Images;
-import org.skep.control.Registries;
+import org.skep.control.testing.FakeLeader;
 import org.skep.protocol.RegistryLogins;
+import org.skep.protocol.control.ControlGrpc;
 
 /** Fake registries that a test populates. By default, the runtime does not support registries. */
-public final class FakeRegistries implements Registries, Images {
+public final class FakeRegistries implements Images {
 
     /** Credentials by registry. */
     public final Map<String, String> logins = new TreeMap<>();
@@ -33,16 +34,14 @@ public final class FakeRegistries implements Registries, Images {
     /** Whether credentials can be checked. */
     public boolean verifiesCredentials;
 
-    @Override
-    public void login(String registry, String credentials) {
-        logins.put(registry, credentials);
-    }
-
-    @Override
-    public void logout(String registry) {
-        if (logins.remove(registry) == null) {
-            throw SkepException.user("NOT_FOUND", "the swarm is not logged in to " + registry, "");
-        }
+    FakeRegistries(FakeLeader leader) {
+        leader.onChange(
+                ControlGrpc.getLoginMethod(), request -> logins.put(request.getRegistry(), request.getCredentials()));
+        leader.onChange(ControlGrpc.getLogoutMethod(), request -> {
+            if (logins.remove(request.getRegistry()) == null) {
+                throw SkepException.user("NOT_FOUND", "the swarm is not logged in to " + request.getRegistry(), "");
+            }
+        });
     }
 
     @Override

@@ -5,23 +5,24 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import org.skep.api.SkepException;
-import org.skep.control.Upgrades;
 import org.skep.control.testing.FakeLeader;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.upgrade.Release;
 import org.skep.protocol.upgrade.Upgrade;
 
 /** Fake upgrades. An archive is text such as {@code skep 2.0.0}, and the swarm starts at version 1.0.0. */
-public final class FakeUpgrades implements Upgrades {
+public final class FakeUpgrades {
 
     public Upgrade upgrade = Upgrade.getDefaultInstance();
 
     FakeUpgrades(FakeLeader leader) {
-        leader.on(ControlGrpc.getBeginUpgradeMethod(), request -> begin(upgrade.getFrom()));
+        // A request without a release is a rollback.
+        leader.on(
+                ControlGrpc.getBeginUpgradeMethod(),
+                request -> begin(request.getVersion().isEmpty() ? upgrade.getFrom() : request));
     }
 
-    @Override
-    public Release take(InputStream archive, byte[] signature) {
+    static Release take(InputStream archive, byte[] signature) {
         try {
             String text = new String(archive.readAllBytes());
             if (!text.startsWith("skep ")) {
@@ -36,8 +37,7 @@ public final class FakeUpgrades implements Upgrades {
         }
     }
 
-    @Override
-    public Upgrade begin(Release release) {
+    private Upgrade begin(Release release) {
         upgrade = Upgrade.newBuilder()
                 .setTo(release)
                 .setFrom(Release.newBuilder().setVersion("1.0.0"))

@@ -24,9 +24,8 @@ import org.skep.control.testing.StubControl;
 import org.skep.images.ImageBackups;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.control.RestoreObjectsRequest;
-import org.skep.protocol.revision.Requester;
-import org.skep.protocol.stack.StackChange;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.StackChangeList;
 import org.skep.protocol.volume.StoredBackupTarget;
 import org.skep.protocol.volume.VolumeSnapshot;
 import org.skep.shell.commands.progress.WaitLoop;
@@ -34,8 +33,6 @@ import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.store.View;
-import org.skep.store.backup.Backup;
-import org.skep.store.backup.Inventory;
 
 @Timeout(120)
 class StackRestoreTest {
@@ -66,10 +63,14 @@ class StackRestoreTest {
     }
 
     private String restore(String... arguments) {
-        Control control = new StubControl(new FakeLeader()) {
+        FakeLeader leader = new FakeLeader()
+                .on(ControlGrpc.getRestoreObjectsMethod(), request -> StackChangeList.newBuilder()
+                        .addAllChanges(swarm.backups.restore(request))
+                        .build());
+        Control control = new StubControl(leader) {
             @Override
             public Backups backups() {
-                return new LeaderBackups();
+                return new Backups(leader(), () -> node, swarm::now);
             }
         };
         StackRestore command = new StackRestore(
@@ -193,30 +194,6 @@ class StackRestoreTest {
             if (damagedSnapshot) {
                 throw SkepException.state("BACKUP_FAILED", "a file is missing", "");
             }
-        }
-    }
-
-    private final class LeaderBackups implements Backups {
-
-        @Override
-        public List<StackChange> restoreStack(String stack, Backup state, boolean dryRun, Requester by) {
-            return swarm.backups.restore(RestoreObjectsRequest.newBuilder()
-                    .setClusterId(state.cluster().getId())
-                    .addAllObjects(Inventory.of(state.objects()).toList())
-                    .setStack(stack)
-                    .setDryRun(dryRun)
-                    .setBy(by)
-                    .build());
-        }
-
-        @Override
-        public Backup take(String host, String version) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public List<StackChange> restore(Backup state, boolean dryRun, Requester by) {
-            throw new UnsupportedOperationException();
         }
     }
 

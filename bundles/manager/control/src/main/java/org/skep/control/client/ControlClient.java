@@ -1,6 +1,7 @@
 package org.skep.control.client;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -137,17 +138,20 @@ public final class ControlClient implements Control {
 
     @Override
     public Plugins plugins() {
-        return new PluginsClient(leader(), jar -> local().plugins().replicate(jar), local::predatesExtensions);
+        return new Plugins(leader(), jar -> local().plugins().replicate(jar), local::predatesExtensions);
     }
 
     @Override
     public Upgrades upgrades() {
-        return new UpgradesClient(leader(), () -> local().upgrades());
+        return new Upgrades(
+                leader(),
+                (archive, signature) -> local().upgrades().storeArchive(archive, signature),
+                release -> local().upgrades().replicate(release));
     }
 
     @Override
     public Registries registries() {
-        return new RegistriesClient(leader(), this::catchUp);
+        return new Registries(leader(), this::catchUp);
     }
 
     /** A failure is not an error, because the change is committed. */
@@ -182,7 +186,7 @@ public final class ControlClient implements Control {
 
     @Override
     public Backups backups() {
-        return new BackupsClient(leader(), node::id);
+        return new Backups(leader(), node::id, InstantSource.system());
     }
 
     @Override

@@ -3,7 +3,6 @@ package org.skep.control.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -20,10 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Backups;
 import org.skep.control.Control;
+import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.StubControl;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.ObjectList;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.protocol.volume.SwarmRestoreMode;
-import org.skep.store.backup.Backup;
 import org.skep.store.backup.BackupFile;
 import org.skep.store.backup.Passphrase;
 import org.skep.store.testing.ManualLoops;
@@ -62,12 +64,15 @@ class ScheduledBackupsTest {
         ObjectChange swarm = ObjectChange.newBuilder()
                 .setCluster(Cluster.newBuilder().setId(swarmId))
                 .build();
-        Backups backups = (Backups) Proxy.newProxyInstance(
-                Backups.class.getClassLoader(),
-                new Class<?>[] {Backups.class},
-                (proxy, method, arguments) -> Backup.of(Instant.EPOCH, "alpha", "0.1.0", List.of(swarm)));
-        Control control = (Control) Proxy.newProxyInstance(
-                Control.class.getClassLoader(), new Class<?>[] {Control.class}, (proxy, method, arguments) -> backups);
+        FakeLeader leader = new FakeLeader().on(ControlGrpc.getListObjectsMethod(), request -> ObjectList.newBuilder()
+                .addObjects(swarm)
+                .build());
+        Control control = new StubControl(leader) {
+            @Override
+            public Backups backups() {
+                return new Backups(leader(), () -> "alpha", () -> Instant.EPOCH);
+            }
+        };
         scheduled = new ScheduledBackups(config, control, store, loops);
         scheduled.start();
         loops.advance(Duration.ofSeconds(10));

@@ -38,6 +38,7 @@ import org.skep.control.LeaderStub;
 import org.skep.control.Networks;
 import org.skep.control.Nodes;
 import org.skep.control.Plugins;
+import org.skep.control.Registries;
 import org.skep.control.Services;
 import org.skep.control.Tasks;
 import org.skep.control.Volumes;
@@ -173,13 +174,12 @@ class TypedCallsTest {
                 call("UpdateSecret id: \"x\" after: 4 rollback_to: 0 " + by, a -> new ContentsClient<>(
                                 a, ContentMethods.SECRETS)
                         .rollback("x", 4, OptionalLong.empty(), ANN)),
-                call("ListPlugins", a -> new PluginsClient(a, TypedCallsTest::file, () -> false).list()),
-                call("GetPlugin reference: \"x\"", a -> new PluginsClient(a, TypedCallsTest::file, () -> false)
-                        .get("x")),
+                call("ListPlugins", a -> new Plugins(a, TypedCallsTest::file, () -> false).list()),
+                call("GetPlugin reference: \"x\"", a -> new Plugins(a, TypedCallsTest::file, () -> false).get("x")),
                 call(
                         "Login registry: \"x\" credentials: \"y\"",
-                        a -> done(() -> new RegistriesClient(a, () -> {}).login("x", "y"))),
-                call("Logout registry: \"x\"", a -> done(() -> new RegistriesClient(a, () -> {}).logout("x"))),
+                        a -> done(() -> new Registries(a, () -> {}).login("x", "y"))),
+                call("Logout registry: \"x\"", a -> done(() -> new Registries(a, () -> {}).logout("x"))),
                 call("GetCluster", a -> new Clusters(a).get()),
                 call("UpdateCluster version { index: 4 } spec { }", a -> new Clusters(a)
                         .update(4, ClusterSpec.getDefaultInstance())),
@@ -220,7 +220,7 @@ class TypedCallsTest {
     @Test
     void replicatesOnlyValidPluginJars() {
         List<byte[]> copied = new ArrayList<>();
-        Plugins plugins = new PluginsClient(
+        Plugins plugins = new Plugins(
                 api,
                 jar -> {
                     copied.add(jar);

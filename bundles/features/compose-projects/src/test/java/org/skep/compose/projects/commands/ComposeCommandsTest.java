@@ -377,7 +377,7 @@ class ComposeCommandsTest {
     @Test
     void pullsWithSwarmCredentials() throws IOException {
         given("services: {web: {image: r.example.com/app}}");
-        control.registries.login("r.example.com", "ann");
+        control.registries().login("r.example.com", "ann");
 
         printed(up(), "-d");
 

@@ -12,12 +12,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.command.Role;
 import org.skep.control.Control;
 import org.skep.control.Registries;
+import org.skep.control.testing.FakeLeader;
+import org.skep.control.testing.StubControl;
 import org.skep.docker.api.http.ApiCall;
 import org.skep.docker.api.http.ApiPath;
 import org.skep.docker.api.http.DefaultHeadersExchange;
 import org.skep.docker.api.testing.PartialStub;
 import org.skep.docker.api.testing.RecordingExchange;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.control.ControlGrpc;
 
 class RegistryAuthHeaderTest {
 
@@ -30,10 +33,8 @@ class RegistryAuthHeaderTest {
             """)
     void storesOnlyHeadersWithCredentials(String header, int kept) {
         List<Object> logins = new ArrayList<>();
-        Registries registries = PartialStub.of(Registries.class, Map.of("login", args -> {
-            logins.add(args[0]);
-            return null;
-        }));
+        FakeLeader leader = new FakeLeader().onChange(ControlGrpc.getLoginMethod(), logins::add);
+        Registries registries = new Registries(new StubControl(leader).leader(), () -> {});
         RecordingExchange asked = new RecordingExchange(Role.OPERATOR, "POST", "/services/create", "")
                 .with("X-Registry-Auth", Base64.getEncoder().encodeToString(header.getBytes(StandardCharsets.UTF_8)));
         ServiceSpec.Builder spec = ServiceSpec.newBuilder();
