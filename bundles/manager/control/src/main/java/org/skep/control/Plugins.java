@@ -3,9 +3,9 @@ package org.skep.control;
 import static org.skep.control.LeaderStub.reference;
 
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.skep.control.server.cluster.PluginValidator;
 import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.extension.ExtensionStatus;
 import org.skep.protocol.file.FileReference;
@@ -15,10 +15,15 @@ import org.skep.protocol.plugin.SwarmPlugin;
  * Manages plug-ins: OSGi bundles that the swarm installs on all nodes. Each node reports plug-in status in its
  * description.
  *
+ * @param validate checks a requested plug-in against the installed plug-ins
  * @param replicateJar replicates a jar to the managers
  * @param olderLeader whether the leader may lack the calls for controllers and settings
  */
-public record Plugins(LeaderStub api, Function<byte[], FileReference> replicateJar, BooleanSupplier olderLeader) {
+public record Plugins(
+        LeaderStub api,
+        BiConsumer<List<SwarmPlugin>, SwarmPlugin> validate,
+        Function<byte[], FileReference> replicateJar,
+        BooleanSupplier olderLeader) {
 
     /** Returns the plug-ins in order of installation. */
     public List<SwarmPlugin> list() {
@@ -60,7 +65,7 @@ public record Plugins(LeaderStub api, Function<byte[], FileReference> replicateJ
      * managers do not replicate a jar that the swarm would reject.
      */
     private SwarmPlugin withFile(SwarmPlugin plugin, byte[] jar) {
-        PluginValidator.check(list(), plugin);
+        validate.accept(list(), plugin);
         return plugin.toBuilder().setFile(replicateJar.apply(jar)).build();
     }
 

@@ -25,6 +25,7 @@ import org.skep.control.Registries;
 import org.skep.control.ServiceChanges;
 import org.skep.control.TaskAccess;
 import org.skep.control.Upgrades;
+import org.skep.control.server.cluster.PluginValidator;
 import org.skep.control.status.ServiceState;
 import org.skep.control.testing.FakeLeader;
 import org.skep.control.testing.StubControl;
@@ -321,7 +322,7 @@ public final class FakeControl extends StubControl {
 
     @Override
     public Plugins plugins() {
-        return new Plugins(leader(), FakePlugins::replicate, () -> false);
+        return new Plugins(leader(), PluginValidator::check, FakePlugins::replicate, () -> false);
     }
 
     @Override

@@ -28,6 +28,7 @@ import org.skep.control.Upgrades;
 import org.skep.control.access.Principal;
 import org.skep.control.access.UserRules;
 import org.skep.control.server.authz.CallAuthorization;
+import org.skep.control.server.cluster.PluginValidator;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.control.server.endpoint.LocalControl;
 import org.skep.control.server.exec.ExecEvents;
@@ -138,7 +139,8 @@ public final class ControlClient implements Control {
 
     @Override
     public Plugins plugins() {
-        return new Plugins(leader(), jar -> local().plugins().replicate(jar), local::predatesExtensions);
+        return new Plugins(
+                leader(), PluginValidator::check, jar -> local().plugins().replicate(jar), local::predatesExtensions);
     }
 
     @Override

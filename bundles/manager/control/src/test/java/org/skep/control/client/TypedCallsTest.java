@@ -42,6 +42,7 @@ import org.skep.control.Registries;
 import org.skep.control.Services;
 import org.skep.control.Tasks;
 import org.skep.control.Volumes;
+import org.skep.control.server.cluster.PluginValidator;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.Node;
@@ -174,8 +175,11 @@ class TypedCallsTest {
                 call("UpdateSecret id: \"x\" after: 4 rollback_to: 0 " + by, a -> new ContentsClient<>(
                                 a, ContentMethods.SECRETS)
                         .rollback("x", 4, OptionalLong.empty(), ANN)),
-                call("ListPlugins", a -> new Plugins(a, TypedCallsTest::file, () -> false).list()),
-                call("GetPlugin reference: \"x\"", a -> new Plugins(a, TypedCallsTest::file, () -> false).get("x")),
+                call("ListPlugins", a -> new Plugins(a, PluginValidator::check, TypedCallsTest::file, () -> false)
+                        .list()),
+                call(
+                        "GetPlugin reference: \"x\"",
+                        a -> new Plugins(a, PluginValidator::check, TypedCallsTest::file, () -> false).get("x")),
                 call(
                         "Login registry: \"x\" credentials: \"y\"",
                         a -> done(() -> new Registries(a, () -> {}).login("x", "y"))),
@@ -222,6 +226,7 @@ class TypedCallsTest {
         List<byte[]> copied = new ArrayList<>();
         Plugins plugins = new Plugins(
                 api,
+                PluginValidator::check,
                 jar -> {
                     copied.add(jar);
                     return file(jar);
