@@ -38,9 +38,11 @@ import org.skep.control.LeaderStub;
 import org.skep.control.Networks;
 import org.skep.control.Nodes;
 import org.skep.control.Plugins;
+import org.skep.control.Registries;
 import org.skep.control.Services;
 import org.skep.control.Tasks;
 import org.skep.control.Volumes;
+import org.skep.control.server.cluster.PluginValidator;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.protocol.ClusterSpec;
 import org.skep.protocol.Node;
@@ -173,13 +175,15 @@ class TypedCallsTest {
                 call("UpdateSecret id: \"x\" after: 4 rollback_to: 0 " + by, a -> new ContentsClient<>(
                                 a, ContentMethods.SECRETS)
                         .rollback("x", 4, OptionalLong.empty(), ANN)),
-                call("ListPlugins", a -> new PluginsClient(a, TypedCallsTest::file, () -> false).list()),
-                call("GetPlugin reference: \"x\"", a -> new PluginsClient(a, TypedCallsTest::file, () -> false)
-                        .get("x")),
+                call("ListPlugins", a -> new Plugins(a, PluginValidator::check, TypedCallsTest::file, () -> false)
+                        .list()),
+                call(
+                        "GetPlugin reference: \"x\"",
+                        a -> new Plugins(a, PluginValidator::check, TypedCallsTest::file, () -> false).get("x")),
                 call(
                         "Login registry: \"x\" credentials: \"y\"",
-                        a -> done(() -> new RegistriesClient(a, () -> {}).login("x", "y"))),
-                call("Logout registry: \"x\"", a -> done(() -> new RegistriesClient(a, () -> {}).logout("x"))),
+                        a -> done(() -> new Registries(a, () -> {}).login("x", "y"))),
+                call("Logout registry: \"x\"", a -> done(() -> new Registries(a, () -> {}).logout("x"))),
                 call("GetCluster", a -> new Clusters(a).get()),
                 call("UpdateCluster version { index: 4 } spec { }", a -> new Clusters(a)
                         .update(4, ClusterSpec.getDefaultInstance())),
@@ -220,8 +224,9 @@ class TypedCallsTest {
     @Test
     void replicatesOnlyValidPluginJars() {
         List<byte[]> copied = new ArrayList<>();
-        Plugins plugins = new PluginsClient(
+        Plugins plugins = new Plugins(
                 api,
+                PluginValidator::check,
                 jar -> {
                     copied.add(jar);
                     return file(jar);
