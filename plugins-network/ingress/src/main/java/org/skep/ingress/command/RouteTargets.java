@@ -9,7 +9,6 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Candidates;
 import org.skep.api.swarm.Swarm;
-import org.skep.ingress.monitor.LocalViews;
 import org.skep.ingress.route.LimitedRoutes;
 import org.skep.ingress.text.Texts;
 
@@ -38,7 +37,7 @@ public final class RouteTargets extends Candidates {
 
     @Override
     protected List<String> values() {
-        return LocalViews.of(swarm).stream()
+        return swarm.findLocalView().stream()
                 .flatMap(view -> LimitedRoutes.targets(view).stream())
                 .sorted()
                 .toList();

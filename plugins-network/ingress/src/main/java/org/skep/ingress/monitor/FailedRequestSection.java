@@ -55,7 +55,7 @@ public final class FailedRequestSection implements DashboardSection {
 
     @Override
     public Content content(Page page, String subject) {
-        Optional<SwarmView> view = LocalViews.of(swarm);
+        Optional<SwarmView> view = swarm.findLocalView();
         try {
             return view.isEmpty() || subject.isEmpty() ? Content.EMPTY : content(view.get(), subject);
         } catch (InterruptedException e) {

@@ -26,7 +26,7 @@ public final class IngressMetrics implements MetricSource {
     public List<Metric> metrics() {
         List<Metric> metrics = new ArrayList<>();
         for (CertificateInfo info :
-                LocalViews.of(swarm).map(CertificateInfo::all).orElse(List.of())) {
+                swarm.findLocalView().map(CertificateInfo::all).orElse(List.of())) {
             Map<String, String> labels = Map.of("host", info.host());
             int failing = info.error().isEmpty() ? 0 : 1;
             metrics.add(Metric.gauge("route_certificate_failing", "1 if the last attempt failed.", labels, failing));

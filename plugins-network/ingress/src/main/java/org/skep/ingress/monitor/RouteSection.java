@@ -65,7 +65,7 @@ public final class RouteSection implements DashboardSection {
 
     @Override
     public Content content(Page page, String subject) {
-        return LocalViews.of(swarm).map(view -> content(page, subject, view)).orElse(Content.EMPTY);
+        return swarm.findLocalView().map(view -> content(page, subject, view)).orElse(Content.EMPTY);
     }
 
     private Content content(Page page, String subject, SwarmView view) {

@@ -16,7 +16,6 @@ import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.UpdateInfo;
-import org.skep.ingress.monitor.LocalViews;
 import org.skep.ingress.route.Route;
 import org.skep.ingress.traffic.OpenRequests;
 import org.skep.ingress.traffic.RequestResult;
@@ -58,7 +57,7 @@ public final class RevisionSection implements DashboardSection {
 
     @Override
     public Content content(Page page, String subject) {
-        Optional<SwarmView> view = LocalViews.of(swarm);
+        Optional<SwarmView> view = swarm.findLocalView();
         try {
             return view.isEmpty() || subject.isEmpty() ? Content.EMPTY : content(view.get(), subject);
         } catch (InterruptedException e) {
