@@ -65,7 +65,8 @@ class GrowthIT {
                     "service create --detach --no-resolve-image --name tasks --replicas 0 --update-monitor 100ms busybox sleep 1000");
             run("echo password | secret create password -");
             run("backup-target create growth --password-secret password --repository " + directory.resolve("backups"));
-            run("user add ci --role operator --stack mine --key - <<EOF\n" + Files.readString(Path.of(key() + ".pub")).strip() + "\nEOF");
+            run("user add ci --role operator --stack mine --key - <<EOF\n"
+                    + Files.readString(Path.of(key() + ".pub")).strip() + "\nEOF");
             grow(0, SMALL);
             Map<String, Long> small = measureRound(all -> true);
             long smallListing = measure("local", "service ls");
@@ -100,7 +101,8 @@ class GrowthIT {
     private Map<String, Long> measureRound(Predicate<String> selected) throws IOException {
         round++;
         Map<String, Long> reads = new LinkedHashMap<>();
-        for (Map.Entry<String, String> file : List.of(Map.entry("local", "commands.txt"), Map.entry("ci", "limited.txt"))) {
+        for (Map.Entry<String, String> file :
+                List.of(Map.entry("local", "commands.txt"), Map.entry("ci", "limited.txt"))) {
             for (String line : read(file.getValue())
                     .lines()
                     .filter(text -> !text.startsWith("#"))

@@ -2,7 +2,6 @@ package org.skep.allocator;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -113,8 +112,10 @@ record AddressPool(List<Cidr> ranges, int subnetPrefixLength) {
         BigInteger size = BigInteger.ONE.shiftLeft(range.bits() - prefixLength);
         Cidr candidate = new Cidr(from.add(size).subtract(BigInteger.ONE), range.bits(), prefixLength).network();
         while (range.contains(candidate)) {
-            Optional<BigInteger> overlapEnd =
-                    taken.apply(candidate).filter(candidate::overlaps).map(Cidr::last).max(Comparator.naturalOrder());
+            Optional<BigInteger> overlapEnd = taken.apply(candidate)
+                    .filter(candidate::overlaps)
+                    .map(Cidr::last)
+                    .max(Comparator.naturalOrder());
             if (overlapEnd.isEmpty()) {
                 return Optional.of(candidate);
             }

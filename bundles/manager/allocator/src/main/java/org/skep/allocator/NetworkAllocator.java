@@ -2,8 +2,6 @@ package org.skep.allocator;
 
 import java.math.BigInteger;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -41,10 +39,10 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
     private static final int BLOCK_PREFIX = 24;
     private static final TableIndex<Network> BY_BLOCK =
             TableIndex.of(network -> subnets(network).map(NetworkAllocator::block));
-    private static final TableIndex<Network> BY_VNI = TableIndex.of(network -> Stream.of(
-                    network.getDriverState().getOptionsOrDefault(NetworkOptions.VXLAN_ID, ""))
-            .filter(vni -> vni.matches(VNI_PATTERN))
-            .map(vni -> Integer.valueOf(vni).toString()));
+    private static final TableIndex<Network> BY_VNI = TableIndex.of(
+            network -> Stream.of(network.getDriverState().getOptionsOrDefault(NetworkOptions.VXLAN_ID, ""))
+                    .filter(vni -> vni.matches(VNI_PATTERN))
+                    .map(vni -> Integer.valueOf(vni).toString()));
 
     private final AllocationState allocations;
     private Optional<Cidr> lastSubnet = Optional.empty();
@@ -145,8 +143,9 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
 
     private Cidr allocateSubnet(View view, Network network) throws NotAllocatableException {
         AddressPool pool = AddressPool.of(view.cluster().orElse(Cluster.getDefaultInstance()));
-        Set<Cidr> ofHosts =
-                view.nodes().all().stream().flatMap(NetworkAllocator::hostRanges).collect(Collectors.toSet());
+        Set<Cidr> ofHosts = view.nodes().all().stream()
+                .flatMap(NetworkAllocator::hostRanges)
+                .collect(Collectors.toSet());
         Function<Cidr, Stream<Cidr>> taken = candidate -> Stream.concat(ofHosts.stream(), subnetsNear(view, candidate));
         int minAddresses = network.getSpec().getAttachable()
                 ? AttachableNetwork.addresses(view.nodes().size())
@@ -170,7 +169,9 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
     private static String block(Cidr subnet) {
         return subnet.prefix() < BLOCK_PREFIX
                 ? ""
-                : new Cidr(subnet.address(), subnet.bits(), BLOCK_PREFIX).network().toString();
+                : new Cidr(subnet.address(), subnet.bits(), BLOCK_PREFIX)
+                        .network()
+                        .toString();
     }
 
     /** The first node's address is known before the node reports its routes. */
@@ -190,7 +191,9 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
     private String allocateVni(View view, Network network) throws NotAllocatableException {
         String requested = network.getDriverState().getOptionsOrDefault(NetworkOptions.VXLAN_ID, "");
         if (!requested.isEmpty()) {
-            Network owner = requested.matches(VNI_PATTERN) ? withVni(view, Integer.parseInt(requested)).orElse(null) : null;
+            Network owner = requested.matches(VNI_PATTERN)
+                    ? withVni(view, Integer.parseInt(requested)).orElse(null)
+                    : null;
             if (owner != null && !owner.getId().equals(network.getId())) {
                 throw new NotAllocatableException("cannot allocate network " + Names.of(network) + ": VXLAN ID "
                         + requested + " is already in use by network " + Names.of(owner));

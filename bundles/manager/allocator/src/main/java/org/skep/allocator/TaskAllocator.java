@@ -34,7 +34,6 @@ final class TaskAllocator implements PendingAllocations.ObjectAllocator {
     private static final TableIndex<Task> BY_PORT =
             TableIndex.of(task -> portNumbers(task.getEndpoint().getPortsList()));
 
-
     private final AllocationState allocations;
     private final NetworkAllocator networkAllocator;
     private final ServiceAllocator serviceAllocator;
@@ -122,7 +121,9 @@ final class TaskAllocator implements PendingAllocations.ObjectAllocator {
             allocated.setEndpoint(endpoint(tx, task));
             if (HostPortRanges.appliesTo(task)) {
                 List<PortConfig> published = allocated.getEndpoint().getPortsList();
-                List<Task> others = portNumbers(published).flatMap(tx.tasks().by(BY_PORT)::get).toList();
+                List<Task> others = portNumbers(published)
+                        .flatMap(tx.tasks().by(BY_PORT)::get)
+                        .toList();
                 List<PortConfig> ports = HostPortRanges.select(task, published, others);
                 allocated.getEndpointBuilder().clearPorts().addAllPorts(ports);
             }

@@ -52,7 +52,9 @@ public final class LeakSoak {
         }
         swarm = SwarmFixture.of(hosts.all(), List.of());
         for (VirtualHost host : hosts.all()) {
-            String nodeId = host.skep("node inspect --format {{.ID}} self").expectSuccess().strip();
+            String nodeId = host.skep("node inspect --format {{.ID}} self")
+                    .expectSuccess()
+                    .strip();
             host.skepd().stop();
             FullLogs.write(host.state(), nodeId);
             host.skepd().start();

@@ -86,7 +86,9 @@ record AdminSocket(Path path) {
         return run(command)
                 .lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .map(line -> Stream.of(line.strip().split(" ")).filter(word -> !word.isEmpty()).toList())
+                .map(line -> Stream.of(line.strip().split(" "))
+                        .filter(word -> !word.isEmpty())
+                        .toList())
                 .toList();
     }
 

@@ -18,8 +18,8 @@ public final class LimitedRoutes {
     /** Starts the key of the host names that a wildcard covers. */
     private static final String BELOW = "below ";
 
-    private static final Index<ServiceDefinition> BY_HOST = Index.of(service -> routes(List.of(service))
-            .flatMap(route -> Stream.of(route.host(), BELOW + Route.wildcardOf(route.host()))));
+    private static final Index<ServiceDefinition> BY_HOST = Index.of(service ->
+            routes(List.of(service)).flatMap(route -> Stream.of(route.host(), BELOW + Route.wildcardOf(route.host()))));
 
     private LimitedRoutes() {}
 

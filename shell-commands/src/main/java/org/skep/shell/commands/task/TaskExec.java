@@ -109,7 +109,8 @@ public final class TaskExec implements ShellCommand {
     private Optional<Service> findService() {
         try {
             return Optional.of(control.services().get(task))
-                    .filter(service -> service.getSpec().getAnnotations().getName().equals(task));
+                    .filter(service ->
+                            service.getSpec().getAnnotations().getName().equals(task));
         } catch (SkepException e) {
             if (e.code().equals(ErrorCodes.NOT_FOUND) || e.code().equals("AMBIGUOUS")) {
                 return Optional.empty();

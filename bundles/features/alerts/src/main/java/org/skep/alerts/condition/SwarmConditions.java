@@ -28,10 +28,11 @@ import org.skep.api.swarm.WorkQueue;
 @Component(service = ConditionSource.class)
 public final class SwarmConditions implements ConditionSource {
 
-    private static final Index<ServiceInfo> GLOBAL = Index.matching(service -> switch (service.definition().mode()) {
-        case GLOBAL, GLOBAL_JOB -> true;
-        case REPLICATED, REPLICATED_JOB -> false;
-    });
+    private static final Index<ServiceInfo> GLOBAL =
+            Index.matching(service -> switch (service.definition().mode()) {
+                case GLOBAL, GLOBAL_JOB -> true;
+                case REPLICATED, REPLICATED_JOB -> false;
+            });
 
     private final Swarm swarm;
     private final WorkQueue changedServices = new WorkQueue(SwarmConditions::affectedServices);
@@ -91,12 +92,16 @@ public final class SwarmConditions implements ConditionSource {
     /** Any node affects the global services. The tasks on a lost or drained node may stay unchanged. */
     private static List<String> affectedServices(SwarmChanges changes) {
         SwarmView view = changes.view();
-        boolean mayLoseTasks = changes.nodeIds().stream()
-                .anyMatch(id -> view.node(id).filter(node -> !node.down() && !node.drained()).isEmpty());
+        boolean mayLoseTasks = changes.nodeIds().stream().anyMatch(id -> view.node(id)
+                .filter(node -> !node.down() && !node.drained())
+                .isEmpty());
         Stream<ServiceInfo> ofNodes = mayLoseTasks
                 ? view.services().stream()
                 : changes.nodeIds().isEmpty() ? Stream.empty() : view.servicesBy(GLOBAL).stream();
-        return Stream.of(changes.serviceIds().stream(), changes.serviceIdsOfTasks().stream(), ofNodes.map(ServiceInfo::id))
+        return Stream.of(
+                        changes.serviceIds().stream(),
+                        changes.serviceIdsOfTasks().stream(),
+                        ofNodes.map(ServiceInfo::id))
                 .flatMap(Function.identity())
                 .toList();
     }

@@ -85,7 +85,8 @@ public final class BundleNodeResources implements NodeResources {
         private final Loop loop = loops.open("skep-resources-" + owner);
         private final AtomicBoolean scheduled = new AtomicBoolean();
 
-        // Only the loop uses these fields. A change that cannot be decoded stays pending, until a later change replaces it.
+        // Only the loop uses these fields. A change that cannot be decoded stays pending, until a later change replaces
+        // it.
         private final Map<String, Optional<PluginResource>> pending = new HashMap<>();
         private final SortedMap<String, Resource<T>> decoded = new TreeMap<>();
 

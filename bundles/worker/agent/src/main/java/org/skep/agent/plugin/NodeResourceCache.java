@@ -6,10 +6,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.osgi.service.component.annotations.Component;
 import org.skep.protocol.AssignmentChange;
 import org.skep.protocol.AssignmentsMessage;
@@ -36,7 +34,8 @@ public final class NodeResourceCache {
         }
 
         private void report(Collection<String> ids, boolean evenIfNone) {
-            List<String> matching = ids.stream().filter(id -> id.startsWith(prefix)).toList();
+            List<String> matching =
+                    ids.stream().filter(id -> id.startsWith(prefix)).toList();
             changedIds.addAll(matching);
             if (evenIfNone || !matching.isEmpty()) {
                 onChange.run();

@@ -55,8 +55,8 @@ public record HostAccessPolicy(View view, StackScope scope) {
     private static final TableIndex<Service> SERVICES_BY_VOLUME =
             SpecsInUse.index(service -> volumesOf(service).stream().map(VolumeNamePattern::key));
 
-    private static final TableIndex<Task> LIVE_TASKS_BY_VOLUME = TableIndex.of(task ->
-            VolumeUse.isLive(task) ? volumesOf(task).stream().map(VolumeNamePattern::key) : Stream.empty());
+    private static final TableIndex<Task> LIVE_TASKS_BY_VOLUME = TableIndex.of(
+            task -> VolumeUse.isLive(task) ? volumesOf(task).stream().map(VolumeNamePattern::key) : Stream.empty());
 
     public HostAccessPolicy(View view) {
         this(view, StackScope.ALL);
@@ -103,7 +103,8 @@ public record HostAccessPolicy(View view, StackScope scope) {
         if (volumes.isEmpty() || !restrictsOperators()) {
             return Optional.empty();
         }
-        Stream<Service> candidates = volumes.stream().flatMap(names -> names.find(view.services().by(SERVICES_BY_VOLUME)));
+        Stream<Service> candidates =
+                volumes.stream().flatMap(names -> names.find(view.services().by(SERVICES_BY_VOLUME)));
         return SpecsInUse.required(view, candidates.toList())
                 .filter(service -> overlap(volumes, volumesOf(service)))
                 .filter(service -> findOwnAccess(service.getTask()).isPresent())

@@ -27,14 +27,15 @@ public record ImagePolicy(View view, StackScope scope) {
     private static final TableIndex<Service> BY_REPOSITORY =
             SpecsInUse.index(service -> images(service).map(ImagePolicy::repository));
 
-
     /** Checks that the user may run the image, or read the image in a build. */
     public void checkRead(String image) {
         String repository = repository(image);
         boolean allowed = SwarmImageName.hasHost(image)
                 ? isOwn(repository) || (isUsed(repository, ownServices()) && longestOtherStack(repository) == 0)
                 : isUsed(repository, ownServices())
-                        || otherServices(BY_BUILT_NAME, repository).flatMap(ImagePolicy::builtNames).noneMatch(repository::equals);
+                        || otherServices(BY_BUILT_NAME, repository)
+                                .flatMap(ImagePolicy::builtNames)
+                                .noneMatch(repository::equals);
         if (!allowed) {
             throw ControlErrors.notFound("image", image);
         }

@@ -32,8 +32,10 @@ public final class RestrictedContent {
                         () -> "a rollback would give " + kind.noun() + " " + name + " to service "
                                 + spec.getAnnotations().getName() + ", which has " + access
                                 + ", so the change")));
-        return new Dependents(view).inHistory(Dependents.Target.ofContent(name)).filter(usesContent).anyMatch(spec -> policy.findServiceAccess(spec)
-                        .isPresent())
+        return new Dependents(view)
+                        .inHistory(Dependents.Target.ofContent(name))
+                        .filter(usesContent)
+                        .anyMatch(spec -> policy.findServiceAccess(spec).isPresent())
                 ? kind.write().apply(content.withRestrictedAuthor())
                 : object;
     }

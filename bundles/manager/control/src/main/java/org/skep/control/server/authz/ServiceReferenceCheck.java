@@ -8,7 +8,6 @@ import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Mount;
-import org.skep.protocol.Names;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
 import org.skep.store.Table;
@@ -42,7 +41,8 @@ record ServiceReferenceCheck(View view, StackScope scope) {
         }
         VolumeNamePattern names = VolumeNamePattern.of(service.getName(), mount);
         String stack = Stacks.nameOf(service);
-        boolean matchesOther = names.volumes(view).anyMatch(volume -> visible.get(volume.getId()).isEmpty());
+        boolean matchesOther = names.volumes(view)
+                .anyMatch(volume -> visible.get(volume.getId()).isEmpty());
         // The scheduler creates these volumes in the service's stack, unless the mount has another label.
         if (matchesOther
                 || !stack.equals(mount.getVolumeOptions().getLabelsOrDefault(Stacks.LABEL, stack))

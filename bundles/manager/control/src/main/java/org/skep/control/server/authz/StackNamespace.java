@@ -29,7 +29,11 @@ public record StackNamespace(View view, StackScope scope) {
     public Stream<ServiceSpec> ownSpecs() {
         Indexed<Service> byStack = view.services().by(BY_STACK);
         return SpecsInUse.required(
-                        view, byStack.keys().stream().filter(scope::includes).flatMap(byStack::get).toList())
+                        view,
+                        byStack.keys().stream()
+                                .filter(scope::includes)
+                                .flatMap(byStack::get)
+                                .toList())
                 .filter(this::isOwn);
     }
 

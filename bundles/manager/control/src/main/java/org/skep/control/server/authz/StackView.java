@@ -2,7 +2,6 @@ package org.skep.control.server.authz;
 
 import com.google.protobuf.Message;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.skep.api.command.StackScope;
 import org.skep.api.network.PredefinedNetworks;
@@ -20,7 +19,6 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.revision.Revision;
 import org.skep.store.Kind;
 import org.skep.store.Revisions;
-import org.skep.store.SpecsInUse;
 import org.skep.store.Table;
 import org.skep.store.TaskTable;
 import org.skep.store.View;
@@ -135,7 +133,9 @@ public final class StackView implements ForwardingView {
     private boolean isMountedOutsideStack(Volume volume) {
         VolumeUse use = new VolumeUse(view);
         return Stacks.nameOf(volume.getSpec().getAnnotations()).isEmpty()
-                && use.candidates(volume).stream().anyMatch(service -> isOwn(service.getSpec().getAnnotations()) && use.isMountedBy(service, volume));
+                && use.candidates(volume).stream()
+                        .anyMatch(service ->
+                                isOwn(service.getSpec().getAnnotations()) && use.isMountedBy(service, volume));
     }
 
     private Set<Reference> references() {
@@ -160,5 +160,4 @@ public final class StackView implements ForwardingView {
         references = all;
         return all;
     }
-
 }

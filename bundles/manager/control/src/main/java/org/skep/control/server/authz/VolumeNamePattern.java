@@ -23,7 +23,6 @@ record VolumeNamePattern(String text, boolean prefix) {
     private static final TableIndex<Volume> VOLUMES =
             TableIndex.of(volume -> Stream.of(exactly(Names.of(volume)).key()));
 
-
     static VolumeNamePattern exactly(String name) {
         return new VolumeNamePattern(name.toLowerCase(Locale.ROOT), false);
     }

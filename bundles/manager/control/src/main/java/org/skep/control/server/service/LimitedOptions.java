@@ -11,7 +11,6 @@ import org.skep.control.server.authz.StackNamespace;
 import org.skep.control.server.authz.StackView;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.ServiceSpec;
-import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Prepares the checks of the plug-in options that a user who is limited to stacks sets. */

@@ -29,7 +29,6 @@ public final class TaskOperations implements ControlMethods {
     private static final TableIndex<Task> BY_STACK =
             TableIndex.of(task -> Stream.of(Stacks.nameOf(task.getServiceAnnotations())));
 
-
     private final ManagerStore store;
 
     @Activate
@@ -41,7 +40,9 @@ public final class TaskOperations implements ControlMethods {
     public void register(MethodBindings api) {
         api.addList(
                 ControlGrpc.getListTasksMethod(),
-                call -> call.getCountsOnly() ? List.<Message>copyOf(counts()) : List.<Message>copyOf(call.getStack().isEmpty() ? list() : ofStack(call.getStack())),
+                call -> call.getCountsOnly()
+                        ? List.<Message>copyOf(counts())
+                        : List.<Message>copyOf(call.getStack().isEmpty() ? list() : ofStack(call.getStack())),
                 TaskOperations::toChunk);
         api.addList(
                 ControlGrpc.getListTasksOfServiceMethod(),

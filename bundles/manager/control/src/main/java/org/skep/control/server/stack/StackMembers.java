@@ -38,8 +38,7 @@ public record StackMembers(String stack, View view) {
 
     /** Returns the names of the stacks that have a service or a volume, possibly twice. */
     public static Stream<String> names(View view) {
-        return Stream.concat(
-                new Dependents(view).stacks().stream(), view.volumes().by(VOLUMES).keys().stream());
+        return Stream.concat(new Dependents(view).stacks().stream(), view.volumes().by(VOLUMES).keys().stream());
     }
 
     public List<Service> services() {
