@@ -44,16 +44,18 @@ mv "%{buildroot}"/usr/share/zsh/vendor-completions "%{buildroot}"/usr/share/zsh/
 
 %pre
 if [ -d /opt/skep/etc ] && [ ! -L /opt/skep/etc ]; then
-    echo "skep: cannot install over the tarball in /opt/skep: stop skepd, copy your skep.conf to /etc/skep," \
+    echo "skep: cannot install over the tarball in /opt/skep: stop skepd, copy your settings to /etc/skep/skep.conf," \
         "move /opt/skep elsewhere, and delete /etc/systemd/system/skepd.service" >&2
     exit 1
 fi
 # The removal of the package has renamed the edited settings.
 conf=/etc/skep/skep.conf
-[ -e $conf ] || [ ! -e $conf.rpmsave ] || mv $conf.rpmsave $conf.before
+rm -f $conf.before
+[ -e $conf ] || [ ! -e $conf.rpmsave ] || cp -p $conf.rpmsave $conf.before
 
 %post
-[ ! -e /etc/skep/skep.conf.before ] || mv /etc/skep/skep.conf.before /etc/skep/skep.conf
+conf=/etc/skep/skep.conf
+[ ! -e $conf.before ] || { mv $conf.before $conf && rm -f $conf.rpmsave; }
 [ "$1" != 1 ] || systemctl --quiet enable skepd.service || :
 
 # During an upgrade, the jars of both versions exist until the end of the transaction. Tasks keep running.

@@ -45,6 +45,7 @@ final class LocalVersions implements SkepVersions {
     private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
 
     /** Covers the unpacked version, its class-data archives, and some space for a manager's Raft log. */
+    private static final String DOWNLOAD_FILE = "new.tar.gz";
     private static final long REQUIRED_SPACE_MB = 256;
 
     private final Path directory;
@@ -256,6 +257,7 @@ final class LocalVersions implements SkepVersions {
                 return existing.get();
             }
             removeUnusedVersions();
+            Files.deleteIfExists(directory.resolve(DOWNLOAD_FILE));
             checkDiskSpace();
             Files.createDirectory(staging);
             extract(archive, staging);
@@ -339,7 +341,7 @@ final class LocalVersions implements SkepVersions {
 
     /** Saves the archive first, because its digest is checked only after the last byte. */
     private void extract(Archive archive, Path target) throws IOException, InterruptedException {
-        Path file = directory.resolve("new.tar.gz");
+        Path file = directory.resolve(DOWNLOAD_FILE);
         try {
             try (OutputStream out = Files.newOutputStream(file)) {
                 archive.writeTo(out);
