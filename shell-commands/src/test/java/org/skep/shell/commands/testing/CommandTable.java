@@ -176,7 +176,7 @@ public abstract class CommandTable {
             return new FakeControl();
         }
         if (type == SwarmBundles.class) {
-            return new FakeControl().plugins();
+            return new FakeControl().plugins;
         }
         if (type == ResponseBudget.class) {
             return new ResponseBudget();
