@@ -46,6 +46,7 @@ final class LocalVersions implements SkepVersions {
 
     /** Covers the unpacked version, its class-data archives, and some space for a manager's Raft log. */
     private static final String DOWNLOAD_FILE = "new.tar.gz";
+
     private static final long REQUIRED_SPACE_MB = 256;
 
     private final Path directory;

@@ -19,7 +19,7 @@ class CliReferenceTest {
     private static final String INTRODUCTION = """
             # CLI reference
 
-            This page is generated from the commands. `help COMMAND` and `man skep` show the same text. Run a command at
+            This page is generated from the commands. See also `help COMMAND` and `man skep`. Run a command at
             the `swarm>` prompt, as `skep COMMAND`, or over SSH; see [Shell](shell.md).
 
             """;
@@ -29,10 +29,11 @@ class CliReferenceTest {
         Map<String, String> commands = HelpTexts.byCommand(WIDTH);
         assertThat(commands).containsKeys("service create", "stack deploy", "help");
 
+        CommonOptions common = CommonOptions.of(commands.values());
         StringBuilder page = new StringBuilder(INTRODUCTION);
-        page.append(index(commands));
+        page.append(index(commands)).append(common.section());
         page.append(section("skep", HelpTexts.client())).append(section("skepd", HelpTexts.daemon()));
-        commands.forEach((name, help) -> page.append(section(name, help)));
+        commands.forEach((name, help) -> page.append(section(name, common.abbreviate(help))));
         Files.writeString(GENERATED, page);
 
         assertThat(PAGE)
