@@ -68,6 +68,7 @@ class GrowthIT {
             run("user add ci --role operator --stack mine --key - <<EOF\n"
                     + Files.readString(Path.of(key() + ".pub")).strip() + "\nEOF");
             grow(0, SMALL);
+            run("service scale tasks=" + SMALL);
             Map<String, Long> small = measureRound(all -> true);
             long smallListing = measure("local", "service ls");
 
@@ -75,16 +76,25 @@ class GrowthIT {
             assertThat(measure("local", "service ls") - smallListing)
                     .as("a command that reads all services")
                     .isGreaterThan(TOLERANCE);
-            Map<String, Long> excess = new LinkedHashMap<>(small);
-            for (int i = 0; i < MAX_ROUNDS && !excess.isEmpty(); i++) {
-                measureRound(excess::containsKey)
-                        .forEach((command, reads) -> excess.put(command, reads - small.get(command)));
-                excess.values().removeIf(reads -> reads <= TOLERANCE);
-            }
-            assertThat(excess)
-                    .as("additional reads with %d more stacks", LARGE - SMALL)
-                    .isEmpty();
+            // The tasks on a node are related to a change of the node, so that command comes before the new tasks.
+            assertNoExcess(small, command -> command.startsWith("node "));
+            run("service scale tasks=" + LARGE);
+            assertNoExcess(small, command -> !command.startsWith("node "));
         }
+    }
+
+    private void assertNoExcess(Map<String, Long> small, Predicate<String> selected) throws IOException {
+        Map<String, Long> excess = new LinkedHashMap<>(small);
+        excess.keySet().removeIf(selected.negate());
+        assertThat(excess).as("the selected commands").isNotEmpty();
+        for (int i = 0; i < MAX_ROUNDS && !excess.isEmpty(); i++) {
+            measureRound(excess::containsKey)
+                    .forEach((command, reads) -> excess.put(command, reads - small.get(command)));
+            excess.values().removeIf(reads -> reads <= TOLERANCE);
+        }
+        assertThat(excess)
+                .as("additional reads with %d more stacks", LARGE - SMALL)
+                .isEmpty();
     }
 
     private void grow(int from, int to) throws IOException {
@@ -92,7 +102,6 @@ class GrowthIT {
         run(IntStream.range(from, to)
                 .mapToObj(n -> stack.replace("@N@", Integer.toString(n)))
                 .collect(Collectors.joining()));
-        run("service scale tasks=" + to);
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> run("stack history app" + (to - 1)).contains("Succeeded"));
     }

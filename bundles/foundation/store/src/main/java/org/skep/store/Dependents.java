@@ -1,6 +1,5 @@
 package org.skep.store;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -8,6 +7,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.skep.api.swarm.Indexed;
+import org.skep.protocol.Annotations;
 import org.skep.protocol.AwaitedSteps;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
@@ -58,8 +58,11 @@ public record Dependents(View view) {
             service.getSpec().getDependsOnList().stream().map(ServiceDependency::getService),
             service.getHeldByList().stream().map(AwaitedSteps::getService)));
 
-    private static final TableIndex<Service> STACKS = TableIndex.of(service ->
-            Stream.ofNullable(service.getSpec().getAnnotations().getLabelsMap().get("com.docker.stack.namespace")));
+    private static final TableIndex<Service> STACKS =
+            TableIndex.of(service -> stackOf(service.getSpec().getAnnotations()));
+
+    private static final TableIndex<Volume> VOLUME_STACKS =
+            TableIndex.of(volume -> stackOf(volume.getSpec().getAnnotations()));
 
     /** A reference to a volume, a network, a secret or a config. */
     public record Target(List<String> keys) {
@@ -83,6 +86,10 @@ public record Dependents(View view) {
         public static Target ofContent(String name) {
             return new Target(List.of("content/" + name));
         }
+    }
+
+    private static Stream<String> stackOf(Annotations annotations) {
+        return Stream.ofNullable(annotations.getLabelsMap().get("com.docker.stack.namespace"));
     }
 
     private static Stream<String> references(TaskSpec task) {
@@ -149,9 +156,14 @@ public record Dependents(View view) {
         return view.services().by(DEPENDENCIES).get(service).toList();
     }
 
-    /** Returns the names of the stacks that have services, without reading the services. */
-    public Collection<String> stacks() {
-        return view.services().by(STACKS).keys();
+    /** Returns the names of the stacks that have a service or a volume, possibly twice, without reading these objects. */
+    public Stream<String> stacks() {
+        return Stream.concat(
+                view.services().by(STACKS).keys().stream(), view.volumes().by(VOLUME_STACKS).keys().stream());
+    }
+
+    public Stream<Volume> volumesOfStack(String stack) {
+        return view.volumes().by(VOLUME_STACKS).get(stack);
     }
 
     public Stream<Service> ofStack(String stack) {

@@ -50,9 +50,16 @@ public final class Tasks extends ObjectReader<Task> {
 
     /** Returns the task counts of each service, by service ID. This is much cheaper than listing the tasks. */
     public Map<String, TaskCounts> counts() {
+        return counts("");
+    }
+
+    /** Like {@link #counts()}, but may omit the services outside the stack. */
+    public Map<String, TaskCounts> counts(String stack) {
         List<TaskList> chunks = api.list(
-                leader -> leader.listTasks(
-                        ListRequest.newBuilder().setCountsOnly(true).build()),
+                leader -> leader.listTasks(ListRequest.newBuilder()
+                        .setCountsOnly(true)
+                        .setStack(stack)
+                        .build()),
                 List::of);
         // An older leader sends the tasks instead of the counts.
         List<Task> tasks =

@@ -6,7 +6,6 @@ import java.util.Map;
 import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
-import org.skep.control.Control;
 import org.skep.protocol.Service;
 import org.skep.protocol.control.TaskCounts;
 
@@ -28,8 +27,8 @@ public final class ServiceTable {
 
     private final Map<String, TaskCounts> taskCounts;
 
-    public ServiceTable(Control control) {
-        taskCounts = control.tasks().counts();
+    public ServiceTable(Map<String, TaskCounts> taskCounts) {
+        this.taskCounts = taskCounts;
     }
 
     public Outcome print(List<Service> all, FilterOption filter, ListOptions options) {

@@ -41,6 +41,7 @@ public final class ServiceLs implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        return new ServiceTable(control).print(control.services().list(), filter, options);
+        return new ServiceTable(control.tasks().counts())
+                .print(control.services().list(), filter, options);
     }
 }

@@ -54,6 +54,6 @@ public final class StackServices implements ShellCommand {
             session.err().flush();
             return Outcome.done();
         }
-        return new ServiceTable(control).print(services, filter, options);
+        return new ServiceTable(control.tasks().counts(stack)).print(services, filter, options);
     }
 }

@@ -7,11 +7,11 @@ import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
 import org.skep.api.swarm.Indexed;
 import org.skep.control.Stacks;
-import org.skep.control.server.stack.StackMembers;
 import org.skep.control.support.ErrorValues;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.store.Dependents;
 import org.skep.store.SpecsInUse;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
@@ -78,7 +78,8 @@ public record StackNamespace(View view, StackScope scope) {
 
     /** Returns names in lower case. The volumes of a removed stack keep the stack's name reserved. */
     Stream<String> otherStacks() {
-        return StackMembers.names(view)
+        return new Dependents(view)
+                .stacks()
                 .filter(stack -> !stack.isEmpty() && !scope.includes(stack))
                 .map(stack -> stack.toLowerCase(Locale.ROOT));
     }

@@ -20,6 +20,7 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.TaskCounts;
 import org.skep.protocol.control.TaskList;
+import org.skep.store.Dependents;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
 
@@ -41,7 +42,7 @@ public final class TaskOperations implements ControlMethods {
         api.addList(
                 ControlGrpc.getListTasksMethod(),
                 call -> call.getCountsOnly()
-                        ? List.<Message>copyOf(counts())
+                        ? List.<Message>copyOf(counts(call.getStack()))
                         : List.<Message>copyOf(call.getStack().isEmpty() ? list() : ofStack(call.getStack())),
                 TaskOperations::toChunk);
         api.addList(
@@ -65,10 +66,14 @@ public final class TaskOperations implements ControlMethods {
         return chunk.build();
     }
 
-    private List<TaskCounts> counts() {
+    private List<TaskCounts> counts(String stack) {
         View view = store.view();
         return ServiceTasks.count(
-                view.services().all(), view.tasks()::ofService, view.nodes().all());
+                stack.isEmpty()
+                        ? view.services().all()
+                        : new Dependents(view).ofStack(stack).toList(),
+                view.tasks()::ofService,
+                view.nodes().all());
     }
 
     public static Task find(View view, String reference) {

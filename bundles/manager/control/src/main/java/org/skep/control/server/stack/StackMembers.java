@@ -25,8 +25,6 @@ public record StackMembers(String stack, View view) {
 
     private static final TableIndex<Network> NETWORKS =
             byStack(network -> network.getSpec().getAnnotations());
-    private static final TableIndex<Volume> VOLUMES =
-            byStack(volume -> volume.getSpec().getAnnotations());
 
     private static <T> TableIndex<T> byStack(Function<T, Annotations> annotations) {
         return TableIndex.of(object -> stackOf(annotations.apply(object)));
@@ -34,11 +32,6 @@ public record StackMembers(String stack, View view) {
 
     private static Stream<String> stackOf(Annotations annotations) {
         return Stream.ofNullable(annotations.getLabelsMap().get(Stacks.LABEL));
-    }
-
-    /** Returns the names of the stacks that have a service or a volume, possibly twice. */
-    public static Stream<String> names(View view) {
-        return Stream.concat(new Dependents(view).stacks().stream(), view.volumes().by(VOLUMES).keys().stream());
     }
 
     public List<Service> services() {
@@ -50,7 +43,7 @@ public record StackMembers(String stack, View view) {
     }
 
     public List<Volume> volumes() {
-        return view.volumes().by(VOLUMES).get(stack).toList();
+        return new Dependents(view).volumesOfStack(stack).toList();
     }
 
     /** Returns the first versions of the stack's secrets or configs. */
