@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /** The options that many commands describe in the same words. The CLI reference describes each of them once. */
 record CommonOptions(List<Option> options) {
 
-    private static final int MIN_COMMANDS = 10;
+    private static final int MIN_COMMANDS = 5;
 
     /** Every command has this option. */
     private static final String HELP = "-h, --help";

@@ -80,9 +80,14 @@ record ServiceFlag(
         String name = names.split(" ")[0];
         return List.of(
                 repeatable(names, description, type, add).only(ServiceOperation.CREATE),
-                repeatable(name + "-rm", "Remove: " + description, keyType, remove)
+                repeatable(name + "-rm", "Remove: " + withoutExamples(description), keyType, remove)
                         .only(ServiceOperation.UPDATE),
                 repeatable(name + "-add", "Add: " + description, type, add).only(ServiceOperation.UPDATE));
+    }
+
+    /** The examples show the value of the flag that adds an entry. The flag that removes an entry takes a key. */
+    private static String withoutExamples(String description) {
+        return description.split(", such as |: ", 2)[0];
     }
 
     private static OptionSpec.Builder option(
