@@ -66,7 +66,11 @@ final class EntryEncoding {
 
     /** Creates a unique JGroups address that contains the node ID. A manager gets a new address at each start. */
     static Address address(String nodeId) {
-        return ExtendedUUID.randomUUID(nodeId).put(RAFT.raft_id_key, Util.stringToBytes(nodeId));
+        return withNodeId(ExtendedUUID.randomUUID(nodeId), nodeId);
+    }
+
+    private static Address withNodeId(ExtendedUUID address, String nodeId) {
+        return address.put(RAFT.raft_id_key, Util.stringToBytes(nodeId));
     }
 
     /** @param candidate a node ID, or empty for no vote */
@@ -76,7 +80,8 @@ final class EntryEncoding {
         }
         ByteArrayDataOutputStream out = new ByteArrayDataOutputStream();
         try {
-            Util.writeAddress(address(candidate), out);
+            // JGroups would keep an address with a name in a static cache, for each election.
+            Util.writeAddress(withNodeId(ExtendedUUID.randomUUID(), candidate), out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
