@@ -18,14 +18,18 @@ import org.skep.itests.peer.OrchestratorDriver;
 public final class ClusterBench extends MultiHostBench {
 
     private final int rounds;
+    private final Duration idleTime;
 
-    private ClusterBench(OrchestratorDriver orchestrator, VirtualHosts hosts, boolean quick) {
+    private ClusterBench(OrchestratorDriver orchestrator, VirtualHosts hosts, boolean quick, Duration idleTime) {
         super(orchestrator, hosts, quick);
-        rounds = quick ? 1 : 5;
+        this.rounds = quick ? 1 : 5;
+        this.idleTime = idleTime;
     }
 
+    /** The first argument is the number of idle seconds before the measurement of idle nodes. */
     public static void main(String[] arguments) {
-        run(ClusterBench::new, 4, arguments);
+        Duration idleTime = Duration.ofSeconds(Long.parseLong(arguments[0]));
+        run((orchestrator, hosts, quick) -> new ClusterBench(orchestrator, hosts, quick, idleTime), 4, arguments);
     }
 
     @Override
@@ -118,12 +122,12 @@ public final class ClusterBench extends MultiHostBench {
 
     private void measureIdle() {
         // Meanwhile, the managers write store.db, the JIT compiler ends its work, and unused threads end.
-        pause(quick ? Duration.ofSeconds(15) : Duration.ofMinutes(5));
+        pause(idleTime);
         Map<String, List<VirtualHost>> roles =
                 new TreeMap<>(Map.of("manager", hosts.all().subList(0, 3), "worker", List.of(hosts.get(4))));
         Map<String, Double> ticks = new HashMap<>();
         roles.forEach((role, members) -> ticks.put(role, mean(members, ClusterBench::cpuTicks)));
-        int seconds = quick ? 5 : 60;
+        long seconds = idleTime.toSeconds() / 5;
         pause(Duration.ofSeconds(seconds));
         roles.forEach((role, members) -> {
             double used = mean(members, ClusterBench::cpuTicks) - ticks.get(role);
