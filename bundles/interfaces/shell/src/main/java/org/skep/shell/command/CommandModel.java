@@ -132,7 +132,7 @@ public final class CommandModel {
      * Whether the command instance can be returned to the pool. An instance is not reused if the instance was bound to
      * a second spec to render help, or if the instance may hold a secret.
      */
-    boolean isReusable() {
+    public boolean isReusable() {
         return !usageRendered && !acceptsSecrets;
     }
 
