@@ -42,12 +42,13 @@ public final class ClusterBench extends MultiHostBench {
         orchestrator.join(fourth, first, false);
         await(() -> orchestrator.isReachable(first, hosts.get(2)) && orchestrator.isReachable(first, hosts.get(3)));
         await(() -> orchestrator.isReady(first, fourth));
-        step("the promotions", () -> measurePromotions(first, fourth));
         step("the writes", () -> measureWrites(first));
         step("the replicas", () -> measureReplicas(first));
         step("the idle measurement", this::measureIdle);
         step("the worker failure", () -> measureWorkerFailure(first, fourth));
         step("the leader failure", this::measureLeaderFailure);
+        // A failed promotion in swarm mode leaves a partial manager, which would change the other results.
+        step("the promotions", () -> measurePromotions(first, fourth));
     }
 
     private void measureJoins(VirtualHost first, VirtualHost node) {
@@ -75,13 +76,9 @@ public final class ClusterBench extends MultiHostBench {
     private void measurePromotions(VirtualHost first, VirtualHost node) {
         List<Double> promotions = new ArrayList<>();
         for (int round = 0; round < rounds * 3; round++) {
-            try {
-                promotions.add(timeUntil(
-                        () -> orchestrator.promote(first, node), () -> orchestrator.isReachable(first, node)));
-            } finally {
-                // The later steps need three managers, even if the promotion has timed out.
-                orchestrator.demote(first, node);
-            }
+            promotions.add(
+                    timeUntil(() -> orchestrator.promote(first, node), () -> orchestrator.isReachable(first, node)));
+            orchestrator.demote(first, node);
             await(() -> !orchestrator.isManager(first, node));
         }
         recordResult("promote until reachable", "s", median(promotions));
