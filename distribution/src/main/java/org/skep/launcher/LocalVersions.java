@@ -41,12 +41,12 @@ final class LocalVersions implements SkepVersions {
     /** Marks a completely unpacked version, and holds the digest of its archive. */
     private static final String DIGEST_FILE = "archive";
 
+    private static final String DOWNLOAD_FILE = "new.tar.gz";
+
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
 
     /** Covers the unpacked version, its class-data archives, and some space for a manager's Raft log. */
-    private static final String DOWNLOAD_FILE = "new.tar.gz";
-
     private static final long REQUIRED_SPACE_MB = 256;
 
     private final Path directory;

@@ -1,9 +1,19 @@
 package org.skep.protocol;
 
+import java.util.Optional;
+
 /** Returns the names by which users know the swarm's objects. For tasks, see {@link TaskNames}. */
 public final class Names {
 
+    /** The label whose value is the name of an object's stack. */
+    public static final String STACK_LABEL = "com.docker.stack.namespace";
+
     private Names() {}
+
+    /** Returns the name of the object's stack, if the object belongs to a stack. */
+    public static Optional<String> stackOf(Annotations annotations) {
+        return Optional.ofNullable(annotations.getLabelsMap().get(STACK_LABEL));
+    }
 
     /** Returns the host name, or the ID of a node that has not described itself yet. */
     public static String of(Node node) {

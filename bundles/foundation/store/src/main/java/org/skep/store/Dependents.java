@@ -7,7 +7,6 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.skep.api.swarm.Indexed;
-import org.skep.protocol.Annotations;
 import org.skep.protocol.AwaitedSteps;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
@@ -59,10 +58,10 @@ public record Dependents(View view) {
             service.getHeldByList().stream().map(AwaitedSteps::getService)));
 
     private static final TableIndex<Service> STACKS =
-            TableIndex.of(service -> stackOf(service.getSpec().getAnnotations()));
+            TableIndex.of(service -> Names.stackOf(service.getSpec().getAnnotations()).stream());
 
     private static final TableIndex<Volume> VOLUME_STACKS =
-            TableIndex.of(volume -> stackOf(volume.getSpec().getAnnotations()));
+            TableIndex.of(volume -> Names.stackOf(volume.getSpec().getAnnotations()).stream());
 
     /** A reference to a volume, a network, a secret or a config. */
     public record Target(List<String> keys) {
@@ -86,10 +85,6 @@ public record Dependents(View view) {
         public static Target ofContent(String name) {
             return new Target(List.of("content/" + name));
         }
-    }
-
-    private static Stream<String> stackOf(Annotations annotations) {
-        return Stream.ofNullable(annotations.getLabelsMap().get("com.docker.stack.namespace"));
     }
 
     private static Stream<String> references(TaskSpec task) {

@@ -5,6 +5,7 @@ import static org.skep.control.LeaderStub.reference;
 import java.util.List;
 import java.util.OptionalLong;
 import org.skep.protocol.Annotations;
+import org.skep.protocol.Names;
 import org.skep.protocol.control.DeployStackRequest;
 import org.skep.protocol.control.RollbackStackRequest;
 import org.skep.protocol.control.StackChangeList;
@@ -21,7 +22,7 @@ import org.skep.protocol.stack.StackSpec;
 public record Stacks(LeaderStub api) {
 
     /** The label whose value is the stack name. */
-    public static final String LABEL = "com.docker.stack.namespace";
+    public static final String LABEL = Names.STACK_LABEL;
 
     /** The service label with the image as written in the Compose file, without the resolved digest. */
     public static final String IMAGE_LABEL = "com.docker.stack.image";

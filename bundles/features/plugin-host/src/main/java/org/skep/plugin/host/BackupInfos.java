@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.swarm.BackupInfo;
 import org.skep.protocol.Annotations;
+import org.skep.protocol.Names;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeBackupSummary;
@@ -14,8 +15,6 @@ import org.skep.protocol.volume.VolumeBackupStatus;
 
 /** Presents the backup status of volumes to plug-ins. */
 final class BackupInfos {
-
-    private static final String STACK_LABEL = "com.docker.stack.namespace";
 
     private BackupInfos() {}
 
@@ -34,7 +33,7 @@ final class BackupInfos {
         VolumeBackupStatus status = volume.getBackup();
         return new BackupInfo(
                 annotations.getName(),
-                Optional.ofNullable(annotations.getLabelsMap().get(STACK_LABEL)),
+                Names.stackOf(annotations),
                 volume.getSpec().getBackup().getSchedule(),
                 volume.getSpec().getBackup().getTimezone(),
                 status.hasNextRunAt() ? Optional.of(Times.instant(status.getNextRunAt())) : Optional.empty(),

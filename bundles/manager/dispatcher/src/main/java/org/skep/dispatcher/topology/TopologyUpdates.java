@@ -13,6 +13,7 @@ import org.skep.protocol.Assignment;
 import org.skep.protocol.ContainerSpec;
 import org.skep.protocol.Endpoint;
 import org.skep.protocol.JoinedContainer;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.NetworkAttachmentConfig;
@@ -160,7 +161,7 @@ final class TopologyUpdates {
         NamedService.Builder entry = NamedService.newBuilder()
                 .setId(service.getId())
                 .setName(service.getSpec().getAnnotations().getName())
-                .setStack(service.getSpec().getAnnotations().getLabelsOrDefault("com.docker.stack.namespace", ""));
+                .setStack(service.getSpec().getAnnotations().getLabelsOrDefault(Names.STACK_LABEL, ""));
         for (PortConfig port : service.getEndpoint().getPortsList()) {
             if (port.getPublishMode() == PublishMode.INGRESS) {
                 entry.addPorts(port);

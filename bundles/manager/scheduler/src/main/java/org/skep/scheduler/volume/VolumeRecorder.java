@@ -12,6 +12,7 @@ import org.skep.protocol.Driver;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
 import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -32,7 +33,6 @@ import org.skep.store.volume.VolumeUse;
  * This runs on the scheduler's thread, so that no task is placed before the data of earlier tasks is recorded.
  */
 public final class VolumeRecorder {
-    private static final String STACK_LABEL = "com.docker.stack.namespace";
     private static final Pattern VALID_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}");
 
     private enum Event {
@@ -139,9 +139,9 @@ public final class VolumeRecorder {
         labels.values().removeIf(value -> value.contains("{{"));
         // The label gives the volume to the users of the stack. In a Compose project, "compose down" would delete the
         // volume.
-        String stack = entry.task().getServiceAnnotations().getLabelsOrDefault(STACK_LABEL, "");
+        String stack = entry.task().getServiceAnnotations().getLabelsOrDefault(Names.STACK_LABEL, "");
         if (!stack.isEmpty() && !entry.task().getSpec().getContainer().containsLabels(ContainerLabels.PROJECT)) {
-            labels.putIfAbsent(STACK_LABEL, stack);
+            labels.putIfAbsent(Names.STACK_LABEL, stack);
         }
         Driver driver = entry.mount().getVolumeOptions().getDriverConfig();
         boolean tracked = VolumeLocations.isTracked(driver);

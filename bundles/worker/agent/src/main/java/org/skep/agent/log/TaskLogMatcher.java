@@ -1,14 +1,13 @@
 package org.skep.agent.log;
 
 import org.skep.protocol.LogSelector;
+import org.skep.protocol.Names;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.worker.TaskLogInfo;
 
 /** Describes the log of a task, and matches logs against the selector of a subscription. */
 public final class TaskLogMatcher {
-
-    private static final String STACK_LABEL = "com.docker.stack.namespace";
 
     /** The length of an ID in tables. With shorter prefixes, a mistyped name could match an unrelated log. */
     private static final int MIN_ID_PREFIX_LENGTH = 12;
@@ -21,7 +20,7 @@ public final class TaskLogMatcher {
                 .setTaskName(TaskNames.of(task))
                 .setServiceId(task.getServiceId())
                 .setServiceName(task.getServiceAnnotations().getName())
-                .setStack(task.getServiceAnnotations().getLabelsOrDefault(STACK_LABEL, ""))
+                .setStack(task.getServiceAnnotations().getLabelsOrDefault(Names.STACK_LABEL, ""))
                 .build();
     }
 

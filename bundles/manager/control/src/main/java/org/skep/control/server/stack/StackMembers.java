@@ -3,13 +3,13 @@ package org.skep.control.server.stack;
 import com.google.protobuf.Message;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.control.Stacks;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.FirstVersionTable;
 import org.skep.control.server.content.StoredContent;
 import org.skep.protocol.Annotations;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Service;
 import org.skep.protocol.Volume;
@@ -27,11 +27,7 @@ public record StackMembers(String stack, View view) {
             byStack(network -> network.getSpec().getAnnotations());
 
     private static <T> TableIndex<T> byStack(Function<T, Annotations> annotations) {
-        return TableIndex.of(object -> stackOf(annotations.apply(object)));
-    }
-
-    private static Stream<String> stackOf(Annotations annotations) {
-        return Stream.ofNullable(annotations.getLabelsMap().get(Stacks.LABEL));
+        return TableIndex.of(object -> Names.stackOf(annotations.apply(object)).stream());
     }
 
     public List<Service> services() {
@@ -51,7 +47,7 @@ public record StackMembers(String stack, View view) {
         TableIndex<T> index = new TableIndex<>(
                 StackMembers.class,
                 "",
-                content -> stackOf(kind.read().apply(content).annotations()));
+                content -> Names.stackOf(kind.read().apply(content).annotations()).stream());
         return kind.table()
                 .apply(view)
                 .by(index)
