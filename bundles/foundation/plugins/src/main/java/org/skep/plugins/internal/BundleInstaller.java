@@ -18,7 +18,6 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.hooks.service.EventListenerHook;
 import org.osgi.framework.startlevel.BundleStartLevel;
-import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -29,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Validates, installs, updates and uninstalls bundles. This is the only class that refreshes bundles (which restarts
- * their dependents), and each plan lists the restarts in advance.
+ * Installs, updates and uninstalls bundles. This is the only class that refreshes bundles, which restarts their
+ * dependents. {@link BundlePlanner} lists the restarts in advance.
  */
 @Component(service = BundleInstaller.class)
 public final class BundleInstaller {
@@ -65,20 +64,6 @@ public final class BundleInstaller {
         wiring = context.getBundle(0).adapt(FrameworkWiring.class);
     }
 
-    /** Checks that the bundle can be resolved, and returns the installation plan. */
-    List<String> planInstall(BundleFile file) {
-        for (Bundle bundle : context.getBundles()) {
-            if (file.name().equals(bundle.getSymbolicName())) {
-                throw SkepException.state(
-                        "BUNDLE_EXISTS",
-                        file.name() + " is already installed: bundle " + bundle.getBundleId() + ", version "
-                                + bundle.getVersion(),
-                        "use bundle update " + bundle.getBundleId() + " to replace it");
-            }
-        }
-        return dryRun(file, Optional.empty(), candidate -> List.of("install " + file + ": nothing else restarts"));
-    }
-
     /** Installs and starts the bundle. If the bundle or one of its components fails, uninstalls the bundle again. */
     synchronized List<String> install(BundleFile file, String location, Duration timeout, BooleanSupplier cancelled)
             throws InterruptedException {
@@ -102,30 +87,6 @@ public final class BundleInstaller {
             });
         }
         return report("installed", bundle);
-    }
-
-    /** Checks that the new version can be resolved, and returns the update plan with its effect on other bundles. */
-    List<String> planUpdate(Bundle bundle, BundleFile file) {
-        if (!file.name().equals(bundle.getSymbolicName())) {
-            throw SkepException.user(
-                    "BUNDLE_OTHER",
-                    file.file() + " is " + file + ", not a version of " + bundle.getSymbolicName(),
-                    "use bundle install for a new bundle");
-        }
-        return dryRun(file, Optional.of(bundle), candidate -> {
-            BundleDependents dependents = new BundleDependents(wiring);
-            Set<String> broken = dependents.findBrokenRequirements(bundle, Optional.of(candidate));
-            if (!broken.isEmpty()) {
-                throw SkepException.state(
-                        "BUNDLE_NEEDED",
-                        file + " no longer provides what other bundles require: " + String.join("; ", broken),
-                        "nothing has changed");
-            }
-            List<String> plan = new ArrayList<>();
-            plan.add("update " + bundle.getSymbolicName() + " from " + bundle.getVersion() + " to " + file.version());
-            plan.addAll(effects(bundle, dependents));
-            return plan;
-        });
     }
 
     /** Updates a bundle. Rolls back if the new version or one of its components fails or blocks. */
@@ -343,27 +304,6 @@ public final class BundleInstaller {
         return tasks.isBlocked(name);
     }
 
-    List<String> planStop(Bundle bundle) {
-        List<String> plan = new ArrayList<>();
-        plan.add("stop " + name(bundle));
-        plan.addAll(describeServiceUsers(bundle));
-        return plan;
-    }
-
-    List<String> planUninstall(Bundle bundle) {
-        Set<String> broken = new BundleDependents(wiring).findBrokenRequirements(bundle, Optional.empty());
-        if (!broken.isEmpty()) {
-            throw SkepException.state(
-                    "BUNDLE_NEEDED",
-                    name(bundle) + " is needed: " + String.join("; ", broken),
-                    "uninstall the dependent bundles first");
-        }
-        List<String> plan = new ArrayList<>();
-        plan.add("uninstall " + name(bundle));
-        plan.addAll(describeServiceUsers(bundle));
-        return plan;
-    }
-
     synchronized List<String> uninstall(Bundle bundle) throws InterruptedException {
         return locked(() -> {
             String name = name(bundle);
@@ -417,68 +357,6 @@ public final class BundleInstaller {
                 || new BundleDependents(wiring).findWiredDependents(bundle).contains(context.getBundle());
     }
 
-    private interface Planner {
-        List<String> plan(BundleRevision candidate);
-    }
-
-    /**
-     * Installs the candidate temporarily, and runs the planner on the candidate. The candidate is neither resolved nor
-     * started.
-     */
-    private List<String> dryRun(BundleFile file, Optional<Bundle> replaced, Planner planner) {
-        return locked(() -> dryRunLocked(file, replaced, planner));
-    }
-
-    private List<String> dryRunLocked(BundleFile file, Optional<Bundle> replaced, Planner planner) {
-        Bundle candidate;
-        try {
-            candidate = context.installBundle("trial:" + file.name(), file.stream());
-        } catch (BundleException e) {
-            throw failure(file.file() + " is not a bundle", e);
-        }
-        try {
-            List<String> missing = new BundleRequirements(
-                            wiring, other -> replaced.stream().noneMatch(other::equals))
-                    .missing(candidate);
-            if (!missing.isEmpty()) {
-                throw SkepException.state(
-                        "BUNDLE_UNRESOLVED",
-                        file + " cannot be resolved: no bundle provides " + String.join("; ", missing),
-                        "nothing has changed");
-            }
-            return planner.plan(candidate.adapt(BundleRevision.class));
-        } finally {
-            remove(candidate);
-        }
-    }
-
-    private static void remove(Bundle candidate) {
-        try {
-            candidate.uninstall();
-        } catch (BundleException e) {
-            throw failure(candidate.getSymbolicName() + " cannot be removed after the check", e);
-        }
-    }
-
-    private List<String> effects(Bundle bundle, BundleDependents dependents) {
-        List<Bundle> restarting = dependents.findWiredDependents(bundle);
-        List<String> effects = new ArrayList<>();
-        effects.add(
-                restarting.isEmpty()
-                        ? "nothing else restarts"
-                        : "these bundles restart: " + BundleDependents.names(restarting));
-        effects.addAll(describeServiceUsers(bundle));
-        if (restartsInstaller(bundle)) {
-            effects.add("the shell also restarts: this session may end");
-        }
-        return effects;
-    }
-
-    private static List<String> describeServiceUsers(Bundle bundle) {
-        Set<String> users = BundleDependents.findServiceConsumers(bundle);
-        return users.isEmpty() ? List.of() : List.of("its services are in use by: " + String.join(", ", users));
-    }
-
     private void refresh(Bundle bundle, boolean restartsInstaller) throws InterruptedException {
         CountDownLatch done = new CountDownLatch(1);
         wiring.refreshBundles(List.of(bundle), event -> done.countDown());
@@ -499,7 +377,7 @@ public final class BundleInstaller {
         return report;
     }
 
-    private static String name(Bundle bundle) {
+    static String name(Bundle bundle) {
         return bundle.getSymbolicName() + " " + bundle.getVersion();
     }
 

@@ -48,6 +48,7 @@ public final class DeployDirectory {
 
     private final BundleContext context;
     private final BundleInstaller installer;
+    private final BundlePlanner planner;
     private final Path directory;
     private final WatchService watch;
     private final Thread thread;
@@ -59,6 +60,7 @@ public final class DeployDirectory {
             throws IOException {
         this.context = context;
         this.installer = installer;
+        planner = new BundlePlanner(context, installer);
         directory = config.stateDir().resolve("deploy");
         Files.createDirectories(directory);
         watch = directory.getFileSystem().newWatchService();
@@ -184,7 +186,7 @@ public final class DeployDirectory {
 
     private void deploy(String name, BundleFile file) throws InterruptedException {
         Bundle existing = context.getBundle(LOCATION_PREFIX + name);
-        List<String> plan = existing == null ? installer.planInstall(file) : installer.planUpdate(existing, file);
+        List<String> plan = existing == null ? planner.planInstall(file) : planner.planUpdate(existing, file);
         LOG.info("deploy/{}: {}", name, String.join("; ", plan));
         List<String> report = existing == null
                 ? installer.install(file, LOCATION_PREFIX + name, Plugins.START_TIMEOUT, () -> false)
@@ -201,7 +203,7 @@ public final class DeployDirectory {
                 continue;
             }
             try {
-                LOG.info("deploy/{} was deleted: {}", name, String.join("; ", installer.planUninstall(bundle)));
+                LOG.info("deploy/{} was deleted: {}", name, String.join("; ", planner.planUninstall(bundle)));
                 installer.uninstall(bundle);
                 deployedFiles.remove(name);
                 progress = true;

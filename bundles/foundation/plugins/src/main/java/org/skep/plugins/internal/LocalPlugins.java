@@ -30,6 +30,7 @@ public final class LocalPlugins implements Plugins {
 
     private final BundleContext context;
     private final BundleInstaller installer;
+    private final BundlePlanner planner;
     private final BundleDiagnostics diagnostics;
     private final DeployDirectory deployDirectory;
     private final PluginFiles files;
@@ -44,6 +45,7 @@ public final class LocalPlugins implements Plugins {
             @Reference DeployDirectory deployDirectory) {
         this.context = context;
         this.installer = installer;
+        planner = new BundlePlanner(context, installer);
         this.diagnostics = diagnostics;
         this.deployDirectory = deployDirectory;
         files = new PluginFiles(config.stateDir());
@@ -66,9 +68,9 @@ public final class LocalPlugins implements Plugins {
     public Change install(String file, byte[] jar, Duration timeout) {
         BundleFile bundle = BundleFile.of(file, jar);
         return new PlannedChange(
-                installer.planInstall(bundle),
+                planner.planInstall(bundle),
                 () -> installer.exclusively(() -> {
-                    installer.planInstall(bundle);
+                    planner.planInstall(bundle);
                     files.delete(bundle.name());
                     return files.change(bundle.name(), () -> saveAndInstall(bundle, timeout));
                 }));
@@ -98,7 +100,7 @@ public final class LocalPlugins implements Plugins {
         rejectFramework(bundle);
         rejectDeployed(bundle, "replace the file with the new version");
         rejectSwarmPlugin(bundle, "use \"plugin update\" to update it on all nodes");
-        List<String> plan = new ArrayList<>(installer.planUpdate(bundle, replacement));
+        List<String> plan = new ArrayList<>(planner.planUpdate(bundle, replacement));
         if (origin == Origin.SKEP) {
             plan.add("it is part of Skep: the next Skep upgrade replaces it");
         }
@@ -154,7 +156,7 @@ public final class LocalPlugins implements Plugins {
                     bundle.getSymbolicName() + " is required by this shell and could not be started again",
                     "stop skepd instead");
         }
-        return new PlannedChange(installer.planStop(bundle), () -> installer.stop(bundle, timeout));
+        return new PlannedChange(planner.planStop(bundle), () -> installer.stop(bundle, timeout));
     }
 
     @Override
@@ -169,7 +171,7 @@ public final class LocalPlugins implements Plugins {
                     bundle.getSymbolicName() + " is part of Skep and cannot be uninstalled",
                     "use bundle stop to stop it");
         }
-        return new PlannedChange(installer.planUninstall(bundle), () -> {
+        return new PlannedChange(planner.planUninstall(bundle), () -> {
             String name = bundle.getSymbolicName();
             request(name);
             return installer.exclusively(() -> {

@@ -24,6 +24,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
 
     private final BundleContext context;
     private final BundleInstaller installer;
+    private final BundlePlanner planner;
     private final BundleDiagnostics diagnostics;
     private final PluginFiles files;
 
@@ -43,6 +44,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
             @Reference BundleDiagnostics diagnostics) {
         this.context = context;
         this.installer = installer;
+        planner = new BundlePlanner(context, installer);
         this.diagnostics = diagnostics;
         files = new PluginFiles(config.stateDir());
     }
@@ -63,9 +65,9 @@ public final class LocalSwarmBundles implements SwarmBundles {
     private Optional<Bundle> validate(BundleFile file) {
         Optional<Bundle> existing = find(file.name());
         if (existing.isEmpty()) {
-            installer.planInstall(file);
+            planner.planInstall(file);
         } else if (files.isSwarmPlugin(existing.get())) {
-            installer.planUpdate(existing.get(), file);
+            planner.planUpdate(existing.get(), file);
         } else {
             throw SkepException.state(
                     "BUNDLE_EXISTS",
@@ -188,7 +190,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
     public void remove(String name) throws InterruptedException {
         Optional<Bundle> existing = find(name).filter(files::isSwarmPlugin);
         if (existing.isPresent()) {
-            installer.planUninstall(existing.get());
+            planner.planUninstall(existing.get());
             files.delete(name);
             installer.uninstall(existing.get());
             failedUpdates.clear();
