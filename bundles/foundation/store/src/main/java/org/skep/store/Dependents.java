@@ -21,6 +21,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.revision.Revision;
+import org.skep.template.task.TaskTemplates;
 
 /**
  * Finds the services and tasks that may refer to an object, without reading the other services and tasks. The results
@@ -105,8 +106,8 @@ public record Dependents(View view) {
     }
 
     private static String volumeKey(String source) {
-        int template = source.indexOf("{{");
-        return template < 0 ? "volume/" + source : "template/" + source.substring(0, template);
+        String start = TaskTemplates.fixedStart(source);
+        return (start.equals(source) ? "volume/" : "template/") + start;
     }
 
     /** Whether a task may still have a process that uses its networks, volumes and files. */

@@ -125,9 +125,7 @@ public record VolumeUse(View view) {
     private static boolean mayName(Mount mount, Volume volume) {
         String source = mount.getSource();
         String name = Names.of(volume);
-        return isTemplate(mount)
-                ? name.startsWith(source.substring(0, source.indexOf(TEMPLATE_START)))
-                : name.equals(source);
+        return isTemplate(mount) ? name.startsWith(TaskTemplates.fixedStart(source)) : name.equals(source);
     }
 
     /**

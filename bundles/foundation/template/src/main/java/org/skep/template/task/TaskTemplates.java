@@ -99,6 +99,13 @@ public final class TaskTemplates {
         return new TaskTemplates(task, node).expand("--mount source", name);
     }
 
+    /** Returns the text that each name starts with if the name comes from this template. */
+    public static String fixedStart(String template) {
+        int action = template.indexOf(ACTION_START);
+        // An action that starts with "{{-" removes the white space before it.
+        return action < 0 ? template : template.substring(0, action).strip();
+    }
+
     /** Escapes text, so that expanding the result as a template yields exactly the original text. */
     public static String escape(String text) {
         return text.replace(ACTION_START, "{{\"{{\"}}");

@@ -12,6 +12,7 @@ import org.skep.protocol.Volume;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
 import org.skep.store.volume.VolumeUse;
+import org.skep.template.task.TaskTemplates;
 
 /**
  * The volume names that a mount can stand for. Only a task's node can expand a template, so a template stands for every
@@ -36,11 +37,8 @@ record VolumeNamePattern(String text, boolean prefix) {
     static VolumeNamePattern of(String serviceName, Mount mount) {
         // Templates often start with the service's name, and would otherwise stand for all volumes.
         String source = mount.getSource().replace("{{.Service.Name}}", serviceName);
-        int template = source.indexOf("{{");
-        // A template that starts with "{{-" removes the white space before it.
-        return template < 0
-                ? exactly(source)
-                : new VolumeNamePattern(source.substring(0, template).strip().toLowerCase(Locale.ROOT), true);
+        String start = TaskTemplates.fixedStart(source);
+        return new VolumeNamePattern(start.toLowerCase(Locale.ROOT), !start.equals(source));
     }
 
     /** Returns the pattern's key in an index. */

@@ -111,6 +111,7 @@ class VolumeRemovalTest {
         "{{.Service.Name}}1{{.Task.Slot}}, 0, db12, true",
         "data-{{.Node.Hostname}}, 0, data-alpha, true",
         "data-{{.Task.Slot}}, 2, data-2, true",
+        "data {{- .Task.Slot}}, 2, data2, true",
         "data-{{.Task.Slot}}, 2, data-3, false",
         "data-{{.Task.Slot}}, 0, data-old, false"
     })
