@@ -23,6 +23,7 @@ import org.skep.protocol.Node;
 import org.skep.store.TableIndex;
 import org.skep.store.Transaction;
 import org.skep.store.View;
+import org.skep.store.VxlanIds;
 
 /** Sets the driver state of networks, and allocates a subnet and a VXLAN ID (VNI) to overlay networks. */
 final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
@@ -33,16 +34,9 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
      */
     private static final int FIRST_VNI = 9_000_000;
 
-    private static final int LAST_VNI = (1 << 24) - 1;
-    private static final String VNI_PATTERN = "\\d{1,8}";
-
     private static final int BLOCK_PREFIX = 24;
     private static final TableIndex<Network> BY_BLOCK =
             TableIndex.of(network -> subnets(network).map(NetworkAllocator::block));
-    private static final TableIndex<Network> BY_VNI = TableIndex.of(
-            network -> Stream.of(network.getDriverState().getOptionsOrDefault(NetworkOptions.VXLAN_ID, ""))
-                    .filter(vni -> vni.matches(VNI_PATTERN))
-                    .map(vni -> Integer.valueOf(vni).toString()));
 
     private final AllocationState allocations;
     private Optional<Cidr> lastSubnet = Optional.empty();
@@ -57,10 +51,7 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
                 .max(Comparator.comparing(
                         network -> network.getMeta().getVersion().getIndex()))
                 .ifPresent(newest -> lastSubnet = subnets(newest).findFirst());
-        lastVni = view.networks().by(BY_VNI).keys().stream()
-                .mapToInt(Integer::parseInt)
-                .max()
-                .orElse(0);
+        lastVni = new VxlanIds(view).highest();
     }
 
     /** Returns whether the network is swarm-scoped and ready for address allocation. */
@@ -189,11 +180,12 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
     }
 
     private String allocateVni(View view, Network network) throws NotAllocatableException {
+        VxlanIds ids = new VxlanIds(view);
         String requested = network.getDriverState().getOptionsOrDefault(NetworkOptions.VXLAN_ID, "");
         if (!requested.isEmpty()) {
-            Network owner = requested.matches(VNI_PATTERN)
-                    ? withVni(view, Integer.parseInt(requested)).orElse(null)
-                    : null;
+            Network owner = VxlanIds.of(network.getDriverState())
+                    .flatMap(ids::findNetwork)
+                    .orElse(null);
             if (owner != null && !owner.getId().equals(network.getId())) {
                 throw new NotAllocatableException("cannot allocate network " + Names.of(network) + ": VXLAN ID "
                         + requested + " is already in use by network " + Names.of(owner));
@@ -201,12 +193,8 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
             return requested;
         }
         do {
-            lastVni = lastVni < FIRST_VNI || lastVni == LAST_VNI ? FIRST_VNI : lastVni + 1;
-        } while (withVni(view, lastVni).isPresent());
+            lastVni = lastVni < FIRST_VNI || lastVni == VxlanIds.MAX ? FIRST_VNI : lastVni + 1;
+        } while (ids.findNetwork(lastVni).isPresent());
         return Integer.toString(lastVni);
-    }
-
-    private static Optional<Network> withVni(View view, int vni) {
-        return view.networks().by(BY_VNI).get(Integer.toString(vni)).findFirst();
     }
 }

@@ -12,6 +12,7 @@ import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.store.IngressNetworks;
 import org.skep.store.View;
+import org.skep.store.VxlanIds;
 
 /** Validates a new network against the other networks and the nodes of the swarm. */
 final class NetworkConflictCheck {
@@ -62,23 +63,23 @@ final class NetworkConflictCheck {
         }
     }
 
-    /** Checks that an explicitly requested VXLAN ID is free. */
+    /** Checks that an explicitly requested VXLAN ID is valid and free. */
     private static void checkVxlanId(Network requested, View view) {
         String vxlanId = requested.getSpec().getDriverConfig().getOptionsOrDefault(NetworkOptions.VXLAN_ID, "");
         if (!requested.getSpansSwarm() || vxlanId.isEmpty()) {
             return;
         }
-        view.networks().all().stream()
-                .filter(other -> other.getDriverState()
-                        .getOptionsOrDefault(NetworkOptions.VXLAN_ID, "")
-                        .equals(vxlanId))
-                .findFirst()
-                .ifPresent(other -> {
-                    throw SkepException.state(
-                            "VXLAN_ID_CONFLICT",
-                            "VXLAN ID " + vxlanId + " is already in use by network " + Names.of(other),
-                            "omit the ID to have one allocated");
-                });
+        int id = VxlanIds.of(requested.getSpec().getDriverConfig())
+                .orElseThrow(() -> SkepException.user(
+                        "VXLAN_ID_INVALID",
+                        "invalid VXLAN ID '" + vxlanId + "'",
+                        "use a number up to " + VxlanIds.MAX + ", or omit the ID to have one allocated"));
+        new VxlanIds(view).findNetwork(id).ifPresent(other -> {
+            throw SkepException.state(
+                    "VXLAN_ID_CONFLICT",
+                    "VXLAN ID " + id + " is already in use by network " + Names.of(other),
+                    "omit the ID to have one allocated");
+        });
     }
 
     private static void checkEncryption(Network requested, View view) {

@@ -94,11 +94,20 @@ class OverlayValidationTest {
                 "SUBNET_CONFLICT",
                 "10.0.1.0/24 of network front",
                 () -> networks.create(subnet("back", "10.0.0.0/16")));
-        assertRefused(
-                "VXLAN_ID_CONFLICT",
-                "9000001 is already in use by network front",
-                () -> networks.create(
-                        overlay("back", spec -> spec.getDriverConfigBuilder().putOptions(VNI, "9000001"))));
+        for (String taken : List.of("9000001", "09000001", "9000001,9000002")) {
+            assertRefused(
+                    "VXLAN_ID_CONFLICT",
+                    "9000001 is already in use by network front",
+                    () -> networks.create(overlay(
+                            "back", spec -> spec.getDriverConfigBuilder().putOptions(VNI, taken))));
+        }
+        for (String invalid : List.of("one", "16777216")) {
+            assertRefused(
+                    "VXLAN_ID_INVALID",
+                    "invalid VXLAN ID '" + invalid + "'",
+                    () -> networks.create(overlay(
+                            "back", spec -> spec.getDriverConfigBuilder().putOptions(VNI, invalid))));
+        }
         assertThat(networks.list()).hasSize(1);
         networks.create(subnet("back", "10.0.2.0/24"));
     }
