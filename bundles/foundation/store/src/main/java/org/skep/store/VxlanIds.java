@@ -1,6 +1,7 @@
 package org.skep.store;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.skep.api.network.NetworkOptions;
 import org.skep.protocol.Driver;
 import org.skep.protocol.Network;
@@ -10,8 +11,13 @@ public record VxlanIds(View view) {
 
     public static final int MAX = (1 << 24) - 1;
 
-    private static final TableIndex<Network> INDEX =
-            TableIndex.of(network -> of(network.getDriverState()).map(String::valueOf).stream());
+    /** A network has no driver state until it is allocated. */
+    private static final TableIndex<Network> INDEX = TableIndex.of(network -> of(
+            network.hasDriverState()
+                    ? network.getDriverState()
+                    : network.getSpec().getDriverConfig())
+            .map(String::valueOf)
+            .stream());
 
     /** Returns the ID that the nodes use, which is the first in the option's list; empty if that ID is not valid. */
     public static Optional<Integer> of(Driver driver) {
@@ -22,8 +28,9 @@ public record VxlanIds(View view) {
                 .filter(id -> id <= MAX);
     }
 
-    public Optional<Network> findNetwork(int id) {
-        return view.networks().by(INDEX).get(Integer.toString(id)).findFirst();
+    /** Returns the networks that have or request the ID. */
+    public Stream<Network> networks(int id) {
+        return view.networks().by(INDEX).get(Integer.toString(id));
     }
 
     /** Returns 0 if no network has an ID. */

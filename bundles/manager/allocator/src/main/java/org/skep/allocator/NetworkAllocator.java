@@ -183,10 +183,12 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
         VxlanIds ids = new VxlanIds(view);
         String requested = network.getDriverState().getOptionsOrDefault(NetworkOptions.VXLAN_ID, "");
         if (!requested.isEmpty()) {
-            Network owner = VxlanIds.of(network.getDriverState())
-                    .flatMap(ids::findNetwork)
+            Network owner = VxlanIds.of(network.getDriverState()).stream()
+                    .flatMap(ids::networks)
+                    .filter(other -> other.hasDriverState() && !other.getId().equals(network.getId()))
+                    .findFirst()
                     .orElse(null);
-            if (owner != null && !owner.getId().equals(network.getId())) {
+            if (owner != null) {
                 throw new NotAllocatableException("cannot allocate network " + Names.of(network) + ": VXLAN ID "
                         + requested + " is already in use by network " + Names.of(owner));
             }
@@ -194,7 +196,7 @@ final class NetworkAllocator implements PendingAllocations.ObjectAllocator {
         }
         do {
             lastVni = lastVni < FIRST_VNI || lastVni == VxlanIds.MAX ? FIRST_VNI : lastVni + 1;
-        } while (ids.findNetwork(lastVni).isPresent());
+        } while (ids.networks(lastVni).findAny().isPresent());
         return Integer.toString(lastVni);
     }
 }

@@ -63,23 +63,16 @@ final class NetworkConflictCheck {
         }
     }
 
-    /** Checks that an explicitly requested VXLAN ID is valid and free. */
+    /** Checks that an explicitly requested VXLAN ID is free. The driver checks that the ID is valid. */
     private static void checkVxlanId(Network requested, View view) {
-        String vxlanId = requested.getSpec().getDriverConfig().getOptionsOrDefault(NetworkOptions.VXLAN_ID, "");
-        if (!requested.getSpansSwarm() || vxlanId.isEmpty()) {
-            return;
-        }
-        int id = VxlanIds.of(requested.getSpec().getDriverConfig())
-                .orElseThrow(() -> SkepException.user(
-                        "VXLAN_ID_INVALID",
-                        "invalid VXLAN ID '" + vxlanId + "'",
-                        "use a number up to " + VxlanIds.MAX + ", or omit the ID to have one allocated"));
-        new VxlanIds(view).findNetwork(id).ifPresent(other -> {
-            throw SkepException.state(
-                    "VXLAN_ID_CONFLICT",
-                    "VXLAN ID " + id + " is already in use by network " + Names.of(other),
-                    "omit the ID to have one allocated");
-        });
+        VxlanIds.of(requested.getSpec().getDriverConfig())
+                .filter(id -> requested.getSpansSwarm())
+                .ifPresent(id -> new VxlanIds(view).networks(id).findFirst().ifPresent(other -> {
+                    throw SkepException.state(
+                            "VXLAN_ID_CONFLICT",
+                            "VXLAN ID " + id + " is already in use by network " + Names.of(other),
+                            "omit the ID to have one allocated");
+                }));
     }
 
     private static void checkEncryption(Network requested, View view) {

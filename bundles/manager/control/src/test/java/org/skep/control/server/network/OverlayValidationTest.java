@@ -101,15 +101,19 @@ class OverlayValidationTest {
                     () -> networks.create(overlay(
                             "back", spec -> spec.getDriverConfigBuilder().putOptions(VNI, taken))));
         }
-        for (String invalid : List.of("one", "16777216")) {
-            assertRefused(
-                    "VXLAN_ID_INVALID",
-                    "invalid VXLAN ID '" + invalid + "'",
-                    () -> networks.create(overlay(
-                            "back", spec -> spec.getDriverConfigBuilder().putOptions(VNI, invalid))));
-        }
         assertThat(networks.list()).hasSize(1);
         networks.create(subnet("back", "10.0.2.0/24"));
+    }
+
+    @Test
+    void rejectsAVxlanIdThatAnUnallocatedNetworkRequests() {
+        networks.create(overlay("front", spec -> spec.getDriverConfigBuilder().putOptions(VNI, "7100")));
+
+        assertRefused(
+                "VXLAN_ID_CONFLICT",
+                "7100 is already in use by network front",
+                () -> networks.create(
+                        overlay("back", spec -> spec.getDriverConfigBuilder().putOptions(VNI, "7100"))));
     }
 
     @Test
