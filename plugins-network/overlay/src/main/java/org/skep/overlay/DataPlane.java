@@ -66,6 +66,9 @@ public final class DataPlane {
      */
     private Optional<SkepException> adoptionFailure = Optional.empty();
 
+    /** Whether the last map required a network without tasks, even if that network could not be set up. */
+    private boolean networkRequired;
+
     /** Whether {@link #overlays} reflects the engine's networks. */
     private boolean loaded;
 
@@ -195,14 +198,20 @@ public final class DataPlane {
         return List.copyOf(overlays.values());
     }
 
+    boolean isInUse() {
+        return networkRequired || !overlays.isEmpty() || !ports.conflicts().isEmpty();
+    }
+
     /** Brings this host in line with the map. */
     public void reconcile(NetworkMap map) throws InterruptedException {
         loadExisting(map);
         Optional<SkepException> failure = Optional.empty();
+        networkRequired = false;
         for (SwarmNetwork network : map.networks().values()) {
             Optional<OverlayNetwork> required =
                     OverlayNetwork.of(network).filter(overlay -> isNeededWithoutTasks(map, overlay));
             if (required.isPresent()) {
+                networkRequired = true;
                 try {
                     setUp(network.description(), required.get());
                 } catch (SkepException e) {
@@ -302,6 +311,7 @@ public final class DataPlane {
      */
     void clear() throws InterruptedException {
         neededByTasks.clear();
+        networkRequired = false;
         ports.close();
         boolean allRemoved = true;
         for (Bridge bridge : bridges.list().values()) {

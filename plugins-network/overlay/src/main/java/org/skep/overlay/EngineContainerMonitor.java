@@ -9,6 +9,7 @@ import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Event;
 import com.github.dockerjava.api.model.EventType;
 import java.io.Closeable;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -152,10 +153,11 @@ final class EngineContainerMonitor implements ContainerMonitor {
 
     @Override
     public Closeable watch(Runnable changed, Consumer<String> resumed, Runnable ended) {
-        return EngineBridges.callEngine("", () -> engine.eventsCmd()
+        Listener listener = EngineBridges.callEngine("", () -> engine.eventsCmd()
                 .withEventTypeFilter(EventType.NETWORK, EventType.CONTAINER)
                 .withEventFilter("create", "connect", "disconnect", "start", "rename", "destroy")
                 .exec(new Listener(changed, resumed, ended)));
+        return listener::cancel;
     }
 
     private static final class Listener extends ResultCallback.Adapter<Event> {
@@ -177,6 +179,11 @@ final class EngineContainerMonitor implements ContainerMonitor {
         @Override
         public void onStart(Closeable stream) {
             super.onStart(stream);
+            if (finished.get()) {
+                // The subscription was cancelled before the stream existed.
+                onComplete();
+                return;
+            }
             // Trigger a scan, because events from before the stream started are not replayed.
             changed.run();
         }
@@ -210,6 +217,12 @@ final class EngineContainerMonitor implements ContainerMonitor {
         public void onComplete() {
             super.onComplete();
             end();
+        }
+
+        /** Closes the stream without reporting its end. */
+        void cancel() throws IOException {
+            finished.set(true);
+            close();
         }
 
         private void end() {

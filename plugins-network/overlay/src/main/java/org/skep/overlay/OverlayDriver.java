@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -94,6 +95,7 @@ public final class OverlayDriver implements NetworkDriver, Departure {
     private String lastFailure = "";
 
     private boolean retryScheduled;
+    private List<Future<?>> checks = List.of();
 
     /** When the interfaces, routes and rules were last found intact for a new task, by {@link System#nanoTime}. */
     private long lastVerified = System.nanoTime();
@@ -141,11 +143,20 @@ public final class OverlayDriver implements NetworkDriver, Departure {
     void start() {
         keyPublisher.onRenewal(() -> thread.execute(() -> runKeyStep(wireGuard::renewKey)));
         thread.start();
-        thread.scheduleEvery(QUICK_CHECK_INTERVAL, () -> runStep(dataPlane::quickCheck));
-        thread.scheduleEvery(FULL_CHECK_INTERVAL, () -> runFullStep(dataPlane::fullCheck));
-        // Scan periodically to remove the firewall entries for the host ports of exited tasks, because a task's exit
-        // does not trigger a scan.
-        thread.scheduleEvery(FULL_CHECK_INTERVAL, standalone::scheduleScan);
+    }
+
+    /** Runs the periodic checks only while this host has or needs an overlay network. */
+    private void updateChecks() {
+        if (!dataPlane.isInUse()) {
+            checks.forEach(check -> check.cancel(false));
+            checks = List.of();
+        } else if (checks.isEmpty()) {
+            checks = List.of(
+                    thread.scheduleEvery(QUICK_CHECK_INTERVAL, () -> runStep(dataPlane::quickCheck)),
+                    thread.scheduleEvery(FULL_CHECK_INTERVAL, () -> runFullStep(dataPlane::fullCheck)),
+                    // The exit of a task triggers no scan, but its host ports must leave the firewall.
+                    thread.scheduleEvery(FULL_CHECK_INTERVAL, standalone::scheduleScan));
+        }
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
@@ -340,6 +351,8 @@ public final class OverlayDriver implements NetworkDriver, Departure {
             thread.schedule(this::retryClear, RETRY_DELAY);
             throw e;
         }
+        updateChecks();
+        standalone.setNetworks(List.of());
     }
 
     private void retryClear() {
@@ -426,8 +439,9 @@ public final class OverlayDriver implements NetworkDriver, Departure {
         }
     }
 
-    /** Updates the DNS server, the container tracker and the node's warnings to match the current networks. */
+    /** Updates the checks, the DNS server, the container tracker and the node's warnings to match the current networks. */
     private void publishStatus() {
+        updateChecks();
         dns.update(Optional.ofNullable(nameServer), dataPlane.overlays());
         if (dataPlane.setNameServerPort(dns.port())) {
             scheduleUpdate();

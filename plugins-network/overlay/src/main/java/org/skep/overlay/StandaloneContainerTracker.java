@@ -75,10 +75,14 @@ final class StandaloneContainerTracker implements AutoCloseable {
         this.thread = thread;
         this.containerListener = containerListener;
         this.addressListener = addressListener;
-        thread.execute(this::subscribe);
     }
 
+    /** Replaces the subscription to the engine's events, which only a host with an overlay network needs. */
     private void subscribe() {
+        close();
+        if (overlaysByName.isEmpty()) {
+            return;
+        }
         try {
             eventSubscription = engine.watch(
                     this::scheduleScan, onTaskContainerReused, () -> thread.schedule(this::subscribe, RETRY_DELAY));
@@ -93,7 +97,11 @@ final class StandaloneContainerTracker implements AutoCloseable {
         Map<String, OverlayNetwork> byName =
                 networks.stream().collect(Collectors.toMap(OverlayNetwork::name, overlay -> overlay));
         if (!byName.equals(overlaysByName)) {
+            boolean firstOrLast = byName.isEmpty() || overlaysByName.isEmpty();
             overlaysByName = byName;
+            if (firstOrLast) {
+                subscribe();
+            }
             scheduleScan();
         }
     }

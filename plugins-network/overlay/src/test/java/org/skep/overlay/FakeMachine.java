@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -59,6 +61,7 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
     public final Map<String, Sandbox> sandboxes = new ConcurrentHashMap<>();
 
     private Runnable listener = () -> {};
+    private final AtomicInteger subscriptions = new AtomicInteger();
     private final Set<String> chains = new HashSet<>();
     private int number;
     private boolean table;
@@ -326,6 +329,12 @@ public final class FakeMachine implements HostSystem, BridgeNetworks, ContainerM
     @Override
     public synchronized Closeable watch(Runnable changed, Consumer<String> resumed, Runnable ended) {
         listener = changed;
-        return () -> {};
+        subscriptions.incrementAndGet();
+        AtomicBoolean closed = new AtomicBoolean();
+        return () -> subscriptions.addAndGet(closed.getAndSet(true) ? 0 : -1);
+    }
+
+    public int subscriptions() {
+        return subscriptions.get();
     }
 }

@@ -104,6 +104,18 @@ class OverlayDriverTest extends SwarmNetworkDriverContract {
     }
 
     @Test
+    void watchesTheEngineOnlyWhileTheHostHasANetwork() throws Exception {
+        eventually("the first map is applied", swarm.networks::isApplied);
+        assertThat(machine.subscriptions()).isZero();
+
+        driver.ensure(TwoHostSwarm.FRONT);
+        assertThat(machine.subscriptions()).isOne();
+
+        driver.release(TwoHostSwarm.FRONT);
+        assertThat(machine.subscriptions()).isZero();
+    }
+
+    @Test
     void reportsTheAppliedMap() throws Exception {
         driver.ensure(TwoHostSwarm.FRONT);
         network();

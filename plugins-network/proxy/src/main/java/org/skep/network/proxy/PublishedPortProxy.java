@@ -45,12 +45,13 @@ public final class PublishedPortProxy implements HostNetworking {
 
     private final SwarmNetworks networks;
     private final LongSupplier clock;
-    private final SelectorLoop loop = new SelectorLoop(this::tick);
+    private final SelectorLoop loop = new SelectorLoop(this::tick, this::hasPublishedPorts);
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private final ConnectionLimit connectionLimit;
     private final HostAddresses addresses;
     private final Map<ListenAddress, ProxyPort> openPorts = new HashMap<>();
     private List<InetAddress> servedIpv6Addresses = List.of();
+    private boolean hasPublishedPorts;
     private SwarmNetworks.Follower networkSubscription;
     private volatile ServiceReference<NetworkDriver> overlayDriver;
     private volatile Optional<NetworkMap> appliedMap = Optional.empty();
@@ -68,7 +69,6 @@ public final class PublishedPortProxy implements HostNetworking {
         this.clock = clock;
         this.addresses = addresses;
         this.connectionLimit = connectionLimit;
-        loop.start();
     }
 
     /**
@@ -113,6 +113,10 @@ public final class PublishedPortProxy implements HostNetworking {
         return warnings;
     }
 
+    private boolean hasPublishedPorts() {
+        return hasPublishedPorts;
+    }
+
     /** Runs the ports' timers. Also retries ports that could not be bound, and follows changes of host addresses. */
     private void tick() {
         openPorts.values().forEach(ProxyPort::tick);
@@ -125,6 +129,8 @@ public final class PublishedPortProxy implements HostNetworking {
 
     private void reconcile() {
         NetworkMap map = networks.now();
+        hasPublishedPorts = map.services().values().stream()
+                .anyMatch(service -> !service.ports().isEmpty());
         Map<ListenAddress, List<InetSocketAddress>> routes = routes(map);
         openPorts.entrySet().removeIf(entry -> {
             boolean obsolete = !routes.containsKey(entry.getKey());

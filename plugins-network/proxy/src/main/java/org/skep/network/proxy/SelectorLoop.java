@@ -11,12 +11,16 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A single thread that serves all of the proxy's sockets and runs submitted tasks. Handlers and tasks must not block.
+ * The thread ends while the loop has no work.
  */
 final class SelectorLoop implements Executor, AutoCloseable {
 
@@ -28,29 +32,27 @@ final class SelectorLoop implements Executor, AutoCloseable {
     private static final int CALL_TIMEOUT_SECONDS = 5;
 
     private final Runnable tick;
+    private final BooleanSupplier needsTick;
     private final Selector selector;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final Thread thread = new Thread(this::run, "proxy");
-    private volatile boolean closed;
+    private final ExecutorService thread = Threads.pool("proxy", 1);
+    private boolean running;
+    private boolean closed;
 
     /** Handles a channel that is ready for I/O. */
     interface ReadyHandler {
         void onReady();
     }
 
-    /** @param tick called about once a second */
-    SelectorLoop(Runnable tick) {
+    /** @param tick called about once a second, while a socket is open or {@code needsTick} is true */
+    SelectorLoop(Runnable tick, BooleanSupplier needsTick) {
         this.tick = tick;
+        this.needsTick = needsTick;
         try {
             selector = Selector.open();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        thread.setDaemon(true);
-    }
-
-    void start() {
-        thread.start();
     }
 
     /** Call this on the loop's thread. */
@@ -60,9 +62,16 @@ final class SelectorLoop implements Executor, AutoCloseable {
     }
 
     @Override
-    public void execute(Runnable task) {
+    public synchronized void execute(Runnable task) {
+        if (closed) {
+            return;
+        }
         tasks.add(task);
         selector.wakeup();
+        if (!running) {
+            running = true;
+            thread.execute(this::run);
+        }
     }
 
     /**
@@ -86,14 +95,23 @@ final class SelectorLoop implements Executor, AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        closed = true;
+        synchronized (this) {
+            closed = true;
+        }
         selector.wakeup();
-        thread.join();
+        thread.shutdown();
+        thread.awaitTermination(Long.MAX_VALUE, TimeUnit.SECONDS);
+        closeChannels();
+    }
+
+    private synchronized boolean keepRunning() {
+        running = !closed && (!tasks.isEmpty() || !selector.keys().isEmpty() || needsTick.getAsBoolean());
+        return running;
     }
 
     private void run() {
         long lastTick = System.nanoTime();
-        while (!closed) {
+        while (keepRunning()) {
             try {
                 selector.select(this::dispatch, TICK_MILLIS);
             } catch (IOException e) {
@@ -107,7 +125,6 @@ final class SelectorLoop implements Executor, AutoCloseable {
                 runGuarded(tick);
             }
         }
-        closeChannels();
     }
 
     private void dispatch(SelectionKey key) {

@@ -404,6 +404,24 @@ class PublishedPortProxyTest {
         });
     }
 
+    @Test
+    void pollsOnlyWhileAPortIsPublished() throws IOException {
+        run("a", "here");
+        for (int round = 0; round < 2; round++) {
+            publish(Protocol.TCP);
+            assertThat(isPolling()).isTrue();
+
+            networks.remove("web");
+            eventually("the loop has ended", () -> !isPolling());
+        }
+    }
+
+    private static boolean isPolling() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getClassName().equals(SelectorLoop.class.getName()));
+    }
+
     private EchoTask run(String id, String node) throws IOException {
         EchoTask task = new EchoTask(id, InetAddress.getByName(node.equals("here") ? "127.0.0.1" : "127.0.0.2"));
         tasks.add(task);
