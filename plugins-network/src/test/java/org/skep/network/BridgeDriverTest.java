@@ -31,6 +31,7 @@ import org.skep.api.testing.NetworkDriverContract;
 import org.skep.api.testing.Requires;
 import org.skep.runtime.docker.DockerRuntime;
 import org.skep.runtime.docker.client.EngineClient;
+import org.skep.runtime.docker.image.ImageCleanupTimer;
 
 @Requires(RUNNING_ENGINE)
 class BridgeDriverTest extends NetworkDriverContract {
@@ -49,7 +50,8 @@ class BridgeDriverTest extends NetworkDriverContract {
             new SwarmMembership("node" + UUID.randomUUID().toString().substring(0, 8), "cluster");
 
     private static final EngineClient CLIENT = new EngineClient(CONFIG);
-    private static final DockerRuntime RUNTIME = new DockerRuntime(CONFIG, CLIENT);
+    private static final DockerRuntime RUNTIME =
+            new DockerRuntime(CONFIG, CLIENT, new ImageCleanupTimer(CONFIG, CLIENT));
 
     private final List<TaskController> tasks = new ArrayList<>();
     private final List<NetworkDescription> networks = new CopyOnWriteArrayList<>();

@@ -14,7 +14,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
@@ -51,7 +50,7 @@ import org.skep.runtime.docker.container.EngineLogDefaults;
 import org.skep.runtime.docker.container.EngineVolumes;
 import org.skep.runtime.docker.container.LogSizeLimiter;
 import org.skep.runtime.docker.container.OwnerLabels;
-import org.skep.runtime.docker.image.ImageCleaner;
+import org.skep.runtime.docker.image.ImageCleanupTimer;
 import org.skep.runtime.docker.image.ImageDirectory;
 import org.skep.runtime.docker.image.ImagePuller;
 import org.skep.runtime.docker.image.LocalImageTags;
@@ -78,7 +77,6 @@ public final class DockerRuntime implements RuntimeDriver {
     private static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration INFO_TIMEOUT = Duration.ofSeconds(5);
-    private static final long IMAGE_CLEANUP_SECONDS = 60;
     private static final int INSPECT_THREADS = 8;
     private static final int REGISTRY_THREADS = 16;
     private static final int STOP_THREADS = 64;
@@ -101,7 +99,6 @@ public final class DockerRuntime implements RuntimeDriver {
 
     private final ExecutorService stopExecutor = Threads.pool("docker-tasks", STOP_THREADS);
     private final ExecutorService probeExecutor = Threads.pool("docker-tasks", 1);
-    private final ScheduledExecutorService cleanupExecutor = Threads.scheduler("docker-image-cleanup");
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile SwarmMembership membership;
@@ -113,7 +110,8 @@ public final class DockerRuntime implements RuntimeDriver {
     private volatile List<Path> dataDirectories = List.of();
 
     @Activate
-    public DockerRuntime(@Reference NodeConfig config, @Reference EngineClient client) {
+    public DockerRuntime(
+            @Reference NodeConfig config, @Reference EngineClient client, @Reference ImageCleanupTimer cleanup) {
         this(
                 client,
                 EngineAddress.of(config),
@@ -121,7 +119,7 @@ public final class DockerRuntime implements RuntimeDriver {
                 INFO_TIMEOUT,
                 REGISTRY_TIMEOUT,
                 ApiSocket.of(config),
-                PulledImages.of(config),
+                cleanup.pulledImages(),
                 ImageDirectory.of(config));
     }
 
@@ -172,18 +170,6 @@ public final class DockerRuntime implements RuntimeDriver {
         logDefaults = new EngineLogDefaults(engine, events, probeExecutor);
     }
 
-    /** Starts the removal of unused images. The disk of an engine at a TCP address cannot be measured. */
-    @Activate
-    public void start() {
-        if (pulledImages.isPresent() && engine.address().isLocal()) {
-            cleanupExecutor.scheduleWithFixedDelay(
-                    new ImageCleaner(engine, pulledImages.get(), imageDirectory),
-                    IMAGE_CLEANUP_SECONDS,
-                    IMAGE_CLEANUP_SECONDS,
-                    TimeUnit.SECONDS);
-        }
-    }
-
     /** Releases all resources. Containers keep running. */
     @Deactivate
     public void close() throws InterruptedException {
@@ -192,7 +178,6 @@ public final class DockerRuntime implements RuntimeDriver {
         registryExecutor.shutdownNow();
         stopExecutor.shutdownNow();
         probeExecutor.shutdownNow();
-        cleanupExecutor.shutdownNow();
         inspectExecutor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         stopExecutor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         probeExecutor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);

@@ -52,8 +52,9 @@ public final class EngineImages implements NodeImages, ImagePusher {
     private volatile SwarmRegistry registry;
 
     @Activate
-    public EngineImages(@Reference NodeConfig config, @Reference EngineClient client) {
-        this(client, EngineAddress.of(config), PulledImages.of(config), config.labels(), Buildx::find);
+    public EngineImages(
+            @Reference NodeConfig config, @Reference EngineClient client, @Reference ImageCleanupTimer cleanup) {
+        this(client, EngineAddress.of(config), cleanup.pulledImages(), config.labels(), Buildx::find);
     }
 
     /** @param buildx is called for each build, so that Buildx can be installed while the daemon runs */

@@ -26,8 +26,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Records the images that Skep added to the engine, because only these images may be removed automatically. Each image
  * has a file that lists the names that Skep gave it. The file's modification time is the image's last use.
+ *
+ * @param onAdded called after an image is recorded
  */
-public record PulledImages(Path directory) {
+public record PulledImages(Path directory, Runnable onAdded) {
 
     private static final Logger LOG = LoggerFactory.getLogger(PulledImages.class);
     private static final Pattern ID = Pattern.compile("sha256:[0-9a-f]{64}");
@@ -36,8 +38,12 @@ public record PulledImages(Path directory) {
 
     record Entry(String id, Set<String> names, Instant lastUsed) {}
 
+    public PulledImages(Path directory) {
+        this(directory, () -> {});
+    }
+
     /** Returns empty if the node's labels disable the cleanup. */
-    public static Optional<PulledImages> of(NodeConfig config) {
+    static Optional<PulledImages> of(NodeConfig config) {
         return "false".equals(config.labels().get(CLEANUP_LABEL))
                 ? Optional.empty()
                 : Optional.of(new PulledImages(config.stateDir().resolve("pulled-images")));
@@ -53,6 +59,7 @@ public record PulledImages(Path directory) {
             } else {
                 Files.writeString(file, name + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             }
+            onAdded.run();
         } catch (IOException e) {
             LOG.warn("Cannot record the image {} for automatic removal: {}", name, IoReasons.of(e));
         }
