@@ -90,8 +90,10 @@ public final class BundleDiagnostics {
         }
         if (bundle.getState() == Bundle.INSTALLED) {
             List<String> missing = requirements.missing(bundle);
-            lines.add(bundle.getSymbolicName() + " is not resolved: "
-                    + (missing.isEmpty() ? "start it to see why" : "no bundle provides " + String.join("; ", missing)));
+            lines.add(bundle.getSymbolicName()
+                    + (missing.isEmpty()
+                            ? " is stopped"
+                            : " is not resolved: no bundle provides " + String.join("; ", missing)));
         } else if (bundle.getState() == Bundle.RESOLVED && !isFragment(bundle)) {
             lines.add(bundle.getSymbolicName() + " is stopped");
         } else if (bundle.getState() == Bundle.STOPPING) {
