@@ -7,6 +7,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.skep.api.swarm.Indexed;
+import org.skep.protocol.Annotations;
 import org.skep.protocol.AwaitedSteps;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
@@ -31,20 +32,20 @@ public record Dependents(View view) {
 
     private static final TableIndex<Service> SERVICES =
             TableIndex.of(service -> Stream.of(service.getSpec(), service.getPreviousSpec(), service.getRetainedSpec())
-                    .flatMap(spec -> references(spec.getTask())));
+                    .flatMap(Dependents::references));
 
     private static final TableIndex<Task> TASKS = TableIndex.of(task -> mayRun(task)
             ? Stream.concat(
-                    references(task.getSpec()),
+                    references(task.getServiceAnnotations(), task.getSpec()),
                     task.getNetworksList().stream()
                             .map(attached -> "network/" + attached.getNetwork().getId()))
-            : volumes(task.getSpec()));
+            : volumes(task.getServiceAnnotations(), task.getSpec()));
 
     private static final TableIndex<Revision> RELEASES = TableIndex.of(revision ->
-            revision.getRecord().getBefore().getServicesList().stream().flatMap(spec -> references(spec.getTask())));
+            revision.getRecord().getBefore().getServicesList().stream().flatMap(Dependents::references));
 
     private static final TableIndex<Revision> REVISIONS =
-            TableIndex.of(revision -> SpecsInUse.inRevision(revision).flatMap(spec -> references(spec.getTask())));
+            TableIndex.of(revision -> SpecsInUse.inRevision(revision).flatMap(Dependents::references));
 
     private static final TableIndex<Service> PORTS = TableIndex.of(service -> Stream.of(
                     service.getSpec().getEndpoint().getPortsList(),
@@ -88,9 +89,13 @@ public record Dependents(View view) {
         }
     }
 
-    private static Stream<String> references(TaskSpec task) {
+    private static Stream<String> references(ServiceSpec spec) {
+        return references(spec.getAnnotations(), spec.getTask());
+    }
+
+    private static Stream<String> references(Annotations service, TaskSpec task) {
         return Stream.of(
-                        volumes(task),
+                        volumes(service, task),
                         task.getNetworksList().stream().map(network -> "network/" + network.getTarget()),
                         task.getContainer().getSecretsList().stream()
                                 .map(secret -> "content/" + secret.getSecretName()),
@@ -99,15 +104,11 @@ public record Dependents(View view) {
                 .flatMap(Function.identity());
     }
 
-    private static Stream<String> volumes(TaskSpec task) {
+    private static Stream<String> volumes(Annotations service, TaskSpec task) {
         return task.getContainer().getMountsList().stream()
                 .filter(mount -> mount.getType() == Mount.Type.VOLUME)
-                .map(mount -> volumeKey(mount.getSource()));
-    }
-
-    private static String volumeKey(String source) {
-        String start = TaskTemplates.fixedStart(source);
-        return (start.equals(source) ? "volume/" : "template/") + start;
+                .map(mount -> TaskTemplates.fixedStart(service.getName(), mount.getSource()))
+                .map(start -> (start.complete() ? "volume/" : "template/") + start.text());
     }
 
     /** Whether a task may still have a process that uses its networks, volumes and files. */

@@ -53,12 +53,16 @@ class VolumeSchedulingTest extends SchedulerFixture {
     }
 
     private void service(int replicas, String source) {
+        service("db", replicas, source);
+    }
+
+    private void service(String name, int replicas, String source) {
         ServiceSpec.Builder spec = ServiceSpec.newBuilder()
-                .setAnnotations(Annotations.newBuilder().setName("db"))
+                .setAnnotations(Annotations.newBuilder().setName(name))
                 .setReplicated(ReplicatedService.newBuilder().setReplicas(replicas))
                 .setTask(mounting(source).apply(Task.newBuilder()).getSpec());
         store.write(
-                tx -> tx.create(Service.newBuilder().setId("db").setSpec(spec).build()));
+                tx -> tx.create(Service.newBuilder().setId(name).setSpec(spec).build()));
     }
 
     /** Runs a task on node a, and leaves that task running. */
@@ -340,6 +344,46 @@ class VolumeSchedulingTest extends SchedulerFixture {
                 .addLocations(VolumeLocation.newBuilder().setNodeId("a")));
 
         assertThat(find(task).getNodeId()).isEqualTo("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "{{print \"data\"}}"})
+    void keepsTheDataOfEachServiceThatMountsTheName(String source) {
+        runOnA(RelocatePolicy.COPY, 1);
+        store.write(tx -> tx.delete(Kind.SERVICE, "db"));
+        service("db", 1, source);
+        service("second", 1, source);
+
+        report(task("second", both(mounting(source), task -> task.setNodeId("b"))), TaskState.RUNNING);
+
+        assertThat(VolumeLocations.current(volume("data")))
+                .extracting(VolumeLocation::getNodeId)
+                .containsExactlyInAnyOrder("a", "b");
+    }
+
+    @Test
+    void waitsWhileATemplatedNameDiffersFromAVolumeOnlyInCase() {
+        runOnA(RelocatePolicy.COPY, 1);
+        String source = "{{print \"DATA\"}}";
+        service("second", 1, source);
+
+        String task = task("second", mounting(source));
+
+        assertThat(status(task).getErr()).startsWith("the volume name DATA differs from volume data only in case");
+        assertThat(find(task).getNodeId()).isEmpty();
+    }
+
+    @Test
+    void replacesATaskThatAlreadyUsedANameInAnotherCase() {
+        runOnA(RelocatePolicy.COPY, 1);
+        String source = "{{print \"DATA\"}}";
+        service("second", 1, source);
+        report(task("second", both(mounting(source), task -> task.setNodeId("b"))), TaskState.RUNNING);
+
+        assertThat(find(task("second", mounting(source))).getNodeId()).isEqualTo("b");
+        assertThat(VolumeLocations.current(volume("data")))
+                .extracting(VolumeLocation::getNodeId)
+                .containsExactly("a");
     }
 
     @Test

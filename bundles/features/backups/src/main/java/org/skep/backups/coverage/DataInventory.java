@@ -21,6 +21,7 @@ import org.skep.protocol.Mount;
 import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.volume.VolumeBackupPolicy;
@@ -104,8 +105,23 @@ public record DataInventory(View view) {
                             .computeIfAbsent(data, key -> new TreeSet<>())
                             .add(Names.of(service)));
         }
+        for (Task task : view.tasks().all()) {
+            unlistedVolumes(task).forEach(name -> servicesByData
+                    .computeIfAbsent("unlisted volume " + name, key -> new TreeSet<>())
+                    .add(task.getServiceAnnotations().getName()));
+        }
         uncovered.addAll(usedBy(servicesByData));
         return uncovered;
+    }
+
+    /** A running task's volume has no object if the store is full, or has the name in another case. */
+    private Stream<String> unlistedVolumes(Task task) {
+        VolumeUse use = new VolumeUse(view);
+        return VolumeUse.mounts(task.getSpec()).stream()
+                .filter(mount -> task.getStatus().getState() == TaskState.RUNNING
+                        && VolumeLocations.isTracked(mount.getVolumeOptions().getDriverConfig())
+                        && use.volume(task, mount).isEmpty())
+                .flatMap(mount -> use.name(task, mount).stream());
     }
 
     /** Returns the anonymous volumes that only the containers show, and the nodes that did not report them. */

@@ -6,7 +6,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.skep.backups.SampleSwarm;
 import org.skep.backups.coverage.DataInventory.Uncovered;
+import org.skep.protocol.Annotations;
 import org.skep.protocol.Mount;
+import org.skep.protocol.TaskSpec;
+import org.skep.protocol.TaskState;
 
 class DataInventoryTest {
 
@@ -31,5 +34,23 @@ class DataInventoryTest {
                         new Uncovered("volume cache", "the volume is excluded"),
                         new Uncovered("bind mount /srv/uploads", "used by services api, web"),
                         new Uncovered("node-local image web", "used by service web"));
+    }
+
+    @Test
+    void listsAMountedVolumeThatHasNoObject() {
+        swarm.volume("data-1", "host");
+        TaskSpec.Builder spec = swarm.service("db");
+        spec.getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setSource("DATA-{{.Task.Slot}}");
+        swarm.add()
+                .getTaskBuilder()
+                .setId("task")
+                .setSlot(1)
+                .setServiceAnnotations(Annotations.newBuilder().setName("db"))
+                .setSpec(spec)
+                .getStatusBuilder()
+                .setState(TaskState.RUNNING);
+
+        assertThat(new DataInventory(swarm.backup().objects()).uncovered())
+                .containsExactly(new Uncovered("unlisted volume DATA-1", "used by service db"));
     }
 }

@@ -80,8 +80,10 @@ public record VolumeUse(View view) {
         }
     }
 
+    /** The store finds a name regardless of case, but the nodes keep separate data for each spelling. */
     public Optional<Volume> volume(Task task, Mount mount) {
-        return name(task, mount).flatMap(view.volumes()::named);
+        return name(task, mount).flatMap(name -> view.volumes().named(name).filter(volume -> Names.of(volume)
+                .equals(name)));
     }
 
     public List<Volume> volumes(Task task) {
@@ -106,7 +108,7 @@ public record VolumeUse(View view) {
         Stream<Task> candidates = Stream.concat(
                 candidates(volume).stream()
                         .filter(service ->
-                                mounts(service.getSpec().getTask()).stream().anyMatch(mount -> mayName(mount, volume)))
+                                possibleMounts(service, volume).findAny().isPresent())
                         .flatMap(service -> view.tasks().allOfService(service.getId()).stream()),
                 new Dependents(view)
                         .tasks(Dependents.Target.of(volume)).stream()
@@ -122,10 +124,13 @@ public record VolumeUse(View view) {
         return new Dependents(view).services(Dependents.Target.of(volume));
     }
 
-    private static boolean mayName(Mount mount, Volume volume) {
-        String source = mount.getSource();
+    /** Returns the mounts of the service that may name the volume. */
+    private static Stream<Mount> possibleMounts(Service service, Volume volume) {
         String name = Names.of(volume);
-        return isTemplate(mount) ? name.startsWith(TaskTemplates.fixedStart(source)) : name.equals(source);
+        return mounts(service.getSpec().getTask()).stream().filter(mount -> {
+            TaskTemplates.FixedStart start = TaskTemplates.fixedStart(Names.of(service), mount.getSource());
+            return start.complete() ? name.equals(start.text()) : name.startsWith(start.text());
+        });
     }
 
     /**
@@ -133,10 +138,8 @@ public record VolumeUse(View view) {
      * volumes of all slots; other services give up the volumes of the slots above their number of replicas.
      */
     public boolean isMountedBy(Service service, Volume volume) {
-        return mounts(service.getSpec().getTask()).stream()
-                .filter(mount -> mayName(mount, volume))
-                .anyMatch(mount -> possibleTasks(service, volume)
-                        .anyMatch(task -> name(task, mount).equals(Optional.of(Names.of(volume)))));
+        return possibleMounts(service, volume).anyMatch(mount -> possibleTasks(service, volume)
+                .anyMatch(task -> name(task, mount).equals(Optional.of(Names.of(volume)))));
     }
 
     /** Returns a sample task for each slot and node that the volume's name may have been expanded for. */
@@ -198,8 +201,7 @@ public record VolumeUse(View view) {
     public boolean isUsedByOtherService(Volume volume, Task task) {
         return candidates(volume).stream()
                 .filter(service -> !service.getId().equals(task.getServiceId()))
-                .flatMap(service -> mounts(service.getSpec().getTask()).stream())
-                .anyMatch(mount -> mount.getSource().equals(Names.of(volume)));
+                .anyMatch(service -> isMountedBy(service, volume));
     }
 
     /** Returns whether several services use the volume's name on different nodes, each with its own data. */

@@ -4,6 +4,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.protocol.Annotations;
@@ -22,6 +24,7 @@ import org.skep.template.Template;
 public final class TaskTemplates {
 
     private static final String ACTION_START = "{{";
+    private static final Pattern SERVICE_NAME = Pattern.compile("\\{\\{ *\\.Service\\.Name *}}");
 
     /** The node information that is used to validate templates before a task has a node. */
     private static final NodeFields SAMPLE_NODE = new NodeFields("host", "linux", "x86_64");
@@ -99,11 +102,20 @@ public final class TaskTemplates {
         return new TaskTemplates(task, node).expand("--mount source", name);
     }
 
-    /** Returns the text that each name starts with if the name comes from this template. */
-    public static String fixedStart(String template) {
-        int action = template.indexOf(ACTION_START);
+    /**
+     * The text with which all results of a template start.
+     *
+     * @param complete whether no further text follows
+     */
+    public record FixedStart(String text, boolean complete) {}
+
+    /** Returns the start that a template has for all tasks of a service. */
+    public static FixedStart fixedStart(String serviceName, String template) {
+        // Templates often start with the service's name, and would otherwise have no fixed start.
+        String text = SERVICE_NAME.matcher(template).replaceAll(Matcher.quoteReplacement(serviceName));
+        int action = text.indexOf(ACTION_START);
         // An action that starts with "{{-" removes the white space before it.
-        return action < 0 ? template : template.substring(0, action).strip();
+        return new FixedStart(action < 0 ? text : text.substring(0, action).strip(), action < 0);
     }
 
     /** Escapes text, so that expanding the result as a template yields exactly the original text. */

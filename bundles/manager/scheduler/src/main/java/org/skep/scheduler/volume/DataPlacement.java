@@ -43,7 +43,7 @@ public final class DataPlacement {
     /** The leader is still searching the nodes for existing data, which takes a moment. */
     public record Searching() implements Decision {}
 
-    /** An operation on a volume keeps the task stopped. */
+    /** An operation on a volume, or a conflict of its name, keeps the task stopped. */
     public record Held(String reason) implements Decision {}
 
     /** The node with the data cannot take the task. */
@@ -71,6 +71,10 @@ public final class DataPlacement {
         Optional<Volume> held = use.findHold(task).or(restored::findHold);
         if (held.isPresent()) {
             return held(held.get());
+        }
+        Optional<String> conflict = new VolumeNameConflicts(use).find(task);
+        if (conflict.isPresent()) {
+            return new Held(conflict.get());
         }
         if (!task.getNodeId().isEmpty()) {
             return new Anywhere();

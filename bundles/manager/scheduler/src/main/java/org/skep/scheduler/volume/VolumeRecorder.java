@@ -79,7 +79,7 @@ public final class VolumeRecorder {
         }
     }
 
-    private static boolean hasStarted(Task task) {
+    static boolean hasStarted(Task task) {
         return switch (task.getStatus().getState()) {
             case STARTING, RUNNING, COMPLETE, FAILED -> true;
             default -> task.getStatus().hasRunningSince();
@@ -105,7 +105,7 @@ public final class VolumeRecorder {
     private static void write(Transaction tx, Entry entry) {
         VolumeUse use = new VolumeUse(tx);
         Optional<String> name = use.name(entry.task(), entry.mount());
-        Optional<Volume> existing = name.flatMap(tx.volumes()::named);
+        Optional<Volume> existing = use.volume(entry.task(), entry.mount());
         if (existing.isPresent()) {
             Volume changed = withLocation(use, existing.get(), entry);
             if (changed != existing.get()) {
@@ -114,6 +114,7 @@ public final class VolumeRecorder {
         } else if (VolumeUse.isTemplate(entry.mount())
                 && isRecorded(entry.mount().getVolumeOptions().getDriverConfig(), entry.task(), tx)
                 && name.filter(VALID_NAME.asMatchPredicate()).isPresent()
+                && name.flatMap(tx.volumes()::named).isEmpty()
                 && !tx.capacity().isFull()) {
             tx.create(withLocation(use, newVolume(name.get(), entry), entry));
         }

@@ -35,10 +35,8 @@ record VolumeNamePattern(String text, boolean prefix) {
     }
 
     static VolumeNamePattern of(String serviceName, Mount mount) {
-        // Templates often start with the service's name, and would otherwise stand for all volumes.
-        String source = mount.getSource().replace("{{.Service.Name}}", serviceName);
-        String start = TaskTemplates.fixedStart(source);
-        return new VolumeNamePattern(start.toLowerCase(Locale.ROOT), !start.equals(source));
+        TaskTemplates.FixedStart start = TaskTemplates.fixedStart(serviceName, mount.getSource());
+        return new VolumeNamePattern(start.text().toLowerCase(Locale.ROOT), !start.complete());
     }
 
     /** Returns the pattern's key in an index. */

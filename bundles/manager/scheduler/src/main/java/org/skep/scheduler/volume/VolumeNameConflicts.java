@@ -1,0 +1,39 @@
+package org.skep.scheduler.volume;
+
+import java.util.Optional;
+import org.skep.protocol.Mount;
+import org.skep.protocol.Names;
+import org.skep.protocol.Task;
+import org.skep.store.volume.VolumeUse;
+
+/**
+ * Finds a mount whose name differs from an existing volume only in case. The store cannot hold both volumes, so Skep
+ * could neither move nor back up the mount's data. The Control API cannot check templates, which need a task.
+ */
+record VolumeNameConflicts(VolumeUse use) {
+
+    /** Returns why the task must not start. */
+    Optional<String> find(Task task) {
+        return VolumeUse.mounts(task.getSpec()).stream()
+                .flatMap(mount -> find(task, mount).stream())
+                .findFirst();
+    }
+
+    private Optional<String> find(Task task, Mount mount) {
+        return use.name(task, mount).flatMap(name -> use.view()
+                .volumes()
+                .named(name)
+                .map(Names::of)
+                .filter(existing -> !existing.equals(name) && VolumeUse.isTemplate(mount) && !wasUsed(task, mount))
+                .map(existing -> "the volume name " + name + " differs from volume " + existing
+                        + " only in case: use another name in the mount"));
+    }
+
+    /** A service that already has data under the name keeps running. */
+    private boolean wasUsed(Task task, Mount mount) {
+        return use.view().tasks().inSlot(task.getServiceId(), task.getSlot()).stream()
+                .filter(VolumeRecorder::hasStarted)
+                .flatMap(other -> VolumeUse.mounts(other.getSpec()).stream())
+                .anyMatch(earlier -> earlier.getSource().equals(mount.getSource()));
+    }
+}
