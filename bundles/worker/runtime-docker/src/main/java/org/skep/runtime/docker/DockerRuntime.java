@@ -123,10 +123,6 @@ public final class DockerRuntime implements RuntimeDriver {
                 ImageDirectory.of(config));
     }
 
-    public DockerRuntime(EngineClient client, EngineAddress address, Optional<SwarmMembership> membership) {
-        this(client, address, membership, INFO_TIMEOUT, REGISTRY_TIMEOUT);
-    }
-
     /**
      * @param infoTimeout the timeout for the engine's info request
      * @param registryTimeout the timeout for registry queries
@@ -168,6 +164,11 @@ public final class DockerRuntime implements RuntimeDriver {
         images = new ImagePuller(engine, PULL_IDLE_TIMEOUT, swarmImages, pulledImages);
         events = new ContainerEventMonitor(engine);
         logDefaults = new EngineLogDefaults(engine, events, probeExecutor);
+    }
+
+    /** Not a constructor, because Declarative Services tries each public constructor with three parameters. */
+    public static DockerRuntime of(EngineClient client, EngineAddress address, Optional<SwarmMembership> membership) {
+        return new DockerRuntime(client, address, membership, INFO_TIMEOUT, REGISTRY_TIMEOUT);
     }
 
     /** Releases all resources. Containers keep running. */

@@ -62,7 +62,7 @@ class ContainerFlagsTest {
     @BeforeAll
     static void connect() {
         client = LocalEngine.client();
-        runtime = new DockerRuntime(client, LocalEngine.ADDRESS, Optional.of(new SwarmMembership(NODE, "cluster")));
+        runtime = DockerRuntime.of(client, LocalEngine.ADDRESS, Optional.of(new SwarmMembership(NODE, "cluster")));
     }
 
     @AfterAll

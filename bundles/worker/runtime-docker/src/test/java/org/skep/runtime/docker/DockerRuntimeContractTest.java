@@ -29,7 +29,7 @@ class DockerRuntimeContractTest extends ExecContract {
     }
 
     private static DockerRuntime start() {
-        return new DockerRuntime(client, LocalEngine.ADDRESS, Optional.of(new SwarmMembership(NODE, "kitcluster")));
+        return DockerRuntime.of(client, LocalEngine.ADDRESS, Optional.of(new SwarmMembership(NODE, "kitcluster")));
     }
 
     @AfterAll

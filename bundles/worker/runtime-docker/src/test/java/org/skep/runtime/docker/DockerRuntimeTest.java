@@ -84,7 +84,7 @@ class DockerRuntimeTest {
     }
 
     private static DockerRuntime start(String node) {
-        return new DockerRuntime(client, LocalEngine.ADDRESS, Optional.of(new SwarmMembership(node, "cluster")));
+        return DockerRuntime.of(client, LocalEngine.ADDRESS, Optional.of(new SwarmMembership(node, "cluster")));
     }
 
     @Test

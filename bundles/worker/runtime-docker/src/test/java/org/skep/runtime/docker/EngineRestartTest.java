@@ -103,7 +103,7 @@ class EngineRestartTest {
 
         Driver(PrivateEngine engine) {
             client = new EngineClient(engine.address());
-            runtime = new DockerRuntime(client, engine.address(), Optional.of(new SwarmMembership(NODE, "cluster")));
+            runtime = DockerRuntime.of(client, engine.address(), Optional.of(new SwarmMembership(NODE, "cluster")));
         }
 
         TaskController run(String script) throws InterruptedException {

@@ -42,7 +42,7 @@ class MisbehavingTasksTest {
     @BeforeAll
     static void connect() {
         client = LocalEngine.client();
-        runtime = new DockerRuntime(client, LocalEngine.ADDRESS, Optional.of(new SwarmMembership(NODE, "cluster")));
+        runtime = DockerRuntime.of(client, LocalEngine.ADDRESS, Optional.of(new SwarmMembership(NODE, "cluster")));
     }
 
     @AfterAll

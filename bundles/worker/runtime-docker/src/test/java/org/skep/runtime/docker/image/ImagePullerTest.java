@@ -44,7 +44,7 @@ class ImagePullerTest {
 
     @Test
     void pullsAnImageThatIsMissing() throws Exception {
-        DockerRuntime runtime = new DockerRuntime(client, LocalEngine.ADDRESS, Optional.empty());
+        DockerRuntime runtime = DockerRuntime.of(client, LocalEngine.ADDRESS, Optional.empty());
         try (StubRegistry registry = new StubRegistry()) {
             TaskController task = runtime.controller(
                     TaskBuilder.of(ContainerConfig.of(registry.image())).on("pullnode"));
