@@ -24,16 +24,16 @@ record VolumeNameConflicts(VolumeUse use) {
                 .volumes()
                 .named(name)
                 .map(Names::of)
-                .filter(existing -> !existing.equals(name) && VolumeUse.isTemplate(mount) && !wasUsed(task, mount))
+                .filter(existing -> !existing.equals(name) && VolumeUse.isTemplate(mount) && !wasUsed(task, name))
                 .map(existing -> "the volume name " + name + " differs from volume " + existing
-                        + " only in case: use another name in the mount"));
+                        + " only in case: remove that volume, or mount a new volume with another name"));
     }
 
     /** A service that already has data under the name keeps running. */
-    private boolean wasUsed(Task task, Mount mount) {
+    private boolean wasUsed(Task task, String name) {
         return use.view().tasks().inSlot(task.getServiceId(), task.getSlot()).stream()
                 .filter(VolumeRecorder::hasStarted)
-                .flatMap(other -> VolumeUse.mounts(other.getSpec()).stream())
-                .anyMatch(earlier -> earlier.getSource().equals(mount.getSource()));
+                .flatMap(other -> VolumeUse.mounts(other.getSpec()).stream().map(mount -> use.name(other, mount)))
+                .anyMatch(Optional.of(name)::equals);
     }
 }
