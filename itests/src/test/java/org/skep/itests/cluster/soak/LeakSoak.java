@@ -27,9 +27,13 @@ public final class LeakSoak {
 
     private static final int REQUESTS_PER_SECOND = 20;
 
-    /** The full collections of the samples must not cause elections. */
+    /**
+     * The full collections of the samples must not cause elections. With the default number of retained changes, the
+     * tables would grow by megabytes for most of the hour.
+     */
     private static final String JVM_OPTIONS =
-            "-Dskep.cds.after=1000000 -Dskep.raft.missed-heartbeats=16 " + HostSampler.JVM_OPTIONS;
+            "-Dskep.cds.after=1000000 -Dskep.raft.missed-heartbeats=16 -Dskep.store.retained-changes=32 "
+                    + HostSampler.JVM_OPTIONS;
 
     private final SwarmFixture swarm;
     private final LeakWorkload workload;

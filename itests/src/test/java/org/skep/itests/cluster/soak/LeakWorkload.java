@@ -25,9 +25,6 @@ final class LeakWorkload {
     /** A manager keeps this many task events, and this many other events. */
     private static final int EVENTS = 1000;
 
-    /** A table of the store keeps between this many changes and twice as many. */
-    private static final int CHANGES = 1024;
-
     /** If the store did not reuse the space of old versions, the cycles of an hour would exceed the retention. */
     private static final int BALLAST_BYTES = 200_000;
 
@@ -97,7 +94,6 @@ final class LeakWorkload {
         Files.writeString(project.resolve("Dockerfile"), DOCKERFILE);
         Files.writeString(project.resolve("compose.yaml"), SITE);
         swarm.skep("echo first | config create ballast -");
-        fillChanges();
         fillEvents();
         while (version < REVISIONS - WARM_UP_CYCLES + 1) {
             buildAndDeploy(nextHost());
@@ -109,18 +105,6 @@ final class LeakWorkload {
         return swarm.managers().stream()
                 .map(host -> "http://site.test@" + host.address() + ":80/version")
                 .toList();
-    }
-
-    /** Fills the recent changes that each table of the store keeps in the heap. */
-    private void fillChanges() {
-        for (String pair : List.of(
-                "echo x | config create filler -; config rm filler",
-                "echo x | secret create filler -; secret rm filler",
-                "volume create filler; volume rm --force filler",
-                "network create --driver overlay filler; network rm filler",
-                "service create -d --no-resolve-image --replicas 0 --name filler busybox; service rm filler")) {
-            run(swarm.leader(), "source -", (pair + "\n").repeat(CHANGES / 2));
-        }
     }
 
     private void fillEvents() {

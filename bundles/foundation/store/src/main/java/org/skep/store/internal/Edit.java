@@ -17,7 +17,8 @@ final class Edit {
     /** A comparison beyond the retained changes reads the whole table, so a larger table retains more changes. */
     private static final int OBJECTS_PER_RETAINED_EDIT = 8;
 
-    private static final int MIN_RETAINED_EDITS = 1_024;
+    /** The soak test lowers this limit, so that each table reaches the limit within minutes. */
+    private static final int MIN_RETAINED_EDITS = Integer.getInteger("skep.store.retained-changes", 1_024);
 
     private final Position.Changed changed;
     private final long number;
