@@ -28,7 +28,9 @@ class AccessLogTest {
     @TempDir
     Path directory;
 
-    private Instant now = Instant.now();
+    /** In the past, because the log skips the files whose real modification time is before a query's start. */
+    private Instant now = Instant.parse("2025-01-01T00:00:00Z");
+
     private final Map<String, AccessLog> logs = new HashMap<>();
     private final List<Request> printed = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
