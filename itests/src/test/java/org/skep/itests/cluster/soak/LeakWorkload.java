@@ -108,6 +108,7 @@ final class LeakWorkload {
     }
 
     private void fillEvents() {
+        run(swarm.leader(), "source -", "echo x | config create filler -; config rm filler\n".repeat(EVENTS / 2));
         swarm.skep(
                 "service create -d --name filler --constraint node.hostname==none --replicas " + EVENTS + " busybox");
         eventually("the history of events is full", () -> {
