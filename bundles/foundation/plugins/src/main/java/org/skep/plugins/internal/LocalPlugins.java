@@ -54,14 +54,26 @@ public final class LocalPlugins implements Plugins {
     @Override
     public List<BundleInfo> bundles() {
         return Arrays.stream(context.getBundles())
-                .map(bundle -> new BundleInfo(
-                        bundle.getBundleId(),
-                        bundle.getSymbolicName(),
-                        bundle.getVersion().toString(),
-                        BundleStates.of(bundle),
-                        bundle.adapt(BundleStartLevel.class).getStartLevel(),
-                        origin(bundle)))
+                .flatMap(bundle -> describe(bundle).stream())
                 .toList();
+    }
+
+    /** Returns empty if another thread has just uninstalled the bundle. */
+    private Optional<BundleInfo> describe(Bundle bundle) {
+        try {
+            return Optional.of(new BundleInfo(
+                    bundle.getBundleId(),
+                    bundle.getSymbolicName(),
+                    bundle.getVersion().toString(),
+                    BundleStates.of(bundle),
+                    bundle.adapt(BundleStartLevel.class).getStartLevel(),
+                    origin(bundle)));
+        } catch (IllegalArgumentException e) {
+            if (bundle.getState() == Bundle.UNINSTALLED) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     @Override
