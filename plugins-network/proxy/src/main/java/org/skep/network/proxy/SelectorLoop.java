@@ -96,12 +96,15 @@ final class SelectorLoop implements Executor, AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         synchronized (this) {
-            closed = true;
+            if (!closed) {
+                closed = true;
+                selector.wakeup();
+                // The loop's thread closes the sockets, so that an interrupted caller does not leave them open.
+                thread.execute(this::closeChannels);
+                thread.shutdown();
+            }
         }
-        selector.wakeup();
-        thread.shutdown();
         thread.awaitTermination(Long.MAX_VALUE, TimeUnit.SECONDS);
-        closeChannels();
     }
 
     private synchronized boolean keepRunning() {
