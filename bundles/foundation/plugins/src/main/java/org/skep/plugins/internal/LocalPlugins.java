@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -53,27 +54,31 @@ public final class LocalPlugins implements Plugins {
 
     @Override
     public List<BundleInfo> bundles() {
-        return Arrays.stream(context.getBundles())
-                .flatMap(bundle -> describe(bundle).stream())
-                .toList();
+        return mapBundles(this::describe).toList();
     }
 
-    /** Returns empty if another thread has just uninstalled the bundle. */
-    private Optional<BundleInfo> describe(Bundle bundle) {
-        try {
-            return Optional.of(new BundleInfo(
-                    bundle.getBundleId(),
-                    bundle.getSymbolicName(),
-                    bundle.getVersion().toString(),
-                    BundleStates.of(bundle),
-                    bundle.adapt(BundleStartLevel.class).getStartLevel(),
-                    origin(bundle)));
-        } catch (IllegalArgumentException e) {
-            if (bundle.getState() == Bundle.UNINSTALLED) {
-                return Optional.empty();
+    private BundleInfo describe(Bundle bundle) {
+        return new BundleInfo(
+                bundle.getBundleId(),
+                bundle.getSymbolicName(),
+                bundle.getVersion().toString(),
+                BundleStates.of(bundle),
+                bundle.adapt(BundleStartLevel.class).getStartLevel(),
+                origin(bundle));
+    }
+
+    /** Leaves out a bundle that another thread uninstalls meanwhile. Such a bundle has no start level or revision. */
+    private <T> Stream<T> mapBundles(Function<Bundle, T> mapper) {
+        return Arrays.stream(context.getBundles()).flatMap(bundle -> {
+            try {
+                return Stream.of(mapper.apply(bundle));
+            } catch (RuntimeException e) {
+                if (bundle.getState() == Bundle.UNINSTALLED) {
+                    return Stream.empty();
+                }
+                throw e;
             }
-            throw e;
-        }
+        });
     }
 
     @Override
@@ -201,8 +206,7 @@ public final class LocalPlugins implements Plugins {
             return diagnostics.diagnose(find(idOrName.get()));
         }
         return Stream.concat(
-                        Arrays.stream(context.getBundles()).flatMap(bundle -> diagnostics.diagnose(bundle).stream()),
-                        deployDirectory.rejections().stream())
+                        mapBundles(diagnostics::diagnose).flatMap(List::stream), deployDirectory.rejections().stream())
                 .sorted(Comparator.comparing(line -> !BundleDiagnostics.isFault(line)))
                 .toList();
     }

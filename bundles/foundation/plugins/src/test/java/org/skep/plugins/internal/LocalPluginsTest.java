@@ -3,14 +3,18 @@ package org.skep.plugins.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
 import org.skep.api.SkepException;
 import org.skep.plugins.BundleInfo;
 import org.skep.plugins.Change;
@@ -67,6 +71,46 @@ class LocalPluginsTest {
                 .hasMessageContaining("none of its components can be loaded");
 
         assertThat(framework.bundle("a")).isNull();
+    }
+
+    @Test
+    void listsBundlesWhileOneIsUninstalled() throws Exception {
+        assertThat(pluginsWithConcurrentUninstall().bundles())
+                .extracting(BundleInfo::name)
+                .containsExactly("stays");
+    }
+
+    @Test
+    void diagnosesBundlesWhileOneIsUninstalled() throws Exception {
+        assertThat(pluginsWithConcurrentUninstall().diagnose(Optional.empty())).containsExactly("stays is stopped");
+    }
+
+    /** Has two stopped bundles. The first bundle is uninstalled after its state has been read. */
+    private Plugins pluginsWithConcurrentUninstall() throws Exception {
+        for (String name : List.of("leaves", "stays")) {
+            install(TestJar.of(name, "1"));
+            framework.bundle(name).stop();
+        }
+        Bundle leaves = framework.bundle("leaves");
+        Bundle[] bundles = {
+            proxy(Bundle.class, (proxy, method, arguments) -> {
+                if (method.getName().equals("adapt")) {
+                    leaves.uninstall();
+                }
+                return method.invoke(leaves, arguments);
+            }),
+            framework.bundle("stays")
+        };
+        BundleContext context = proxy(
+                BundleContext.class,
+                (proxy, method, arguments) -> method.getName().equals("getBundles")
+                        ? bundles
+                        : method.invoke(framework.context(), arguments));
+        return new LocalPlugins(context, framework.config(), framework.installer(), framework.diagnosis(), deployments);
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     @Test
