@@ -387,6 +387,18 @@ class VolumeSchedulingTest extends SchedulerFixture {
     }
 
     @Test
+    void checksTheCaseOfANameForEachNodeOfAGlobalService() {
+        runOnA(RelocatePolicy.COPY, 1);
+        String source = "{{if eq .Node.ID \"a\"}}DATA{{else}}other{{end}}";
+        report(task("agent", both(mounting(source), task -> task.setSlot(0).setNodeId("b"))), TaskState.RUNNING);
+
+        String task =
+                task("agent", both(mounting(source), next -> next.setSlot(0).setNodeId("a")));
+
+        assertThat(status(task).getErr()).startsWith("the volume name DATA differs from volume data only in case");
+    }
+
+    @Test
     void waitsWhileAnOperationStopsTasks() {
         String old = runOnA(RelocatePolicy.COPY, 1);
         changeVolume(

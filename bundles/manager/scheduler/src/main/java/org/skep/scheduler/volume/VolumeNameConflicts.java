@@ -26,7 +26,8 @@ record VolumeNameConflicts(VolumeUse use) {
                 .map(Names::of)
                 .filter(existing -> !existing.equals(name) && VolumeUse.isTemplate(mount) && !wasUsed(task, name))
                 .map(existing -> "the volume name " + name + " differs from volume " + existing
-                        + " only in case: remove that volume, or mount a new volume with another name"));
+                        + " only in case: mount a volume with another name, or remove volume " + existing
+                        + ", which deletes its data"));
     }
 
     /** A service that already has data under the name keeps running. */
