@@ -59,7 +59,7 @@ final class LeakWorkload {
             volumes: {data: {}}
             """;
 
-    /** Has a new port and host name in each cycle. The only route that strips a prefix makes the proxies reload. */
+    /** Has a new port, host name and volume in each cycle. The only route that strips a prefix makes the proxies reload. */
     private static final String PREVIEW = """
             services:
               web:
@@ -68,6 +68,7 @@ final class LeakWorkload {
                 stop_signal: SIGKILL
                 ports: ["%d:80"]
                 secrets: [token]
+                volumes: [/cache]
                 deploy: {mode: global, update_config: {monitor: 100ms}}
                 x-skep: {routes: ["preview%d.test/app:80,tls=off,strip-prefix=true"]}
             secrets: {token: {external: true}}

@@ -4,9 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import org.skep.agent.request.VolumeDirectories;
 import org.skep.agent.volume.MarkerFile;
 import org.skep.agent.volume.NodeVolumes;
@@ -14,6 +11,7 @@ import org.skep.agent.volume.RestoreJournal;
 import org.skep.agent.volume.StagingDirectory;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
+import org.skep.api.util.KeyedLock;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.BackupProblem;
@@ -34,7 +32,7 @@ final class VolumeBackupHandler {
     private final RestoreJournal journal;
 
     /** A cancelled step may still be deleting its files when the next step of the volume arrives. */
-    private final Map<String, ReentrantLock> locksByVolume = new ConcurrentHashMap<>();
+    private final KeyedLock locksByVolume = new KeyedLock();
 
     VolumeBackupHandler(Path stateDir) {
         this("restic", stateDir);
@@ -65,12 +63,8 @@ final class VolumeBackupHandler {
 
     private VolumeBackupStepResult performExclusively(VolumeDirectories directories, VolumeBackupStep step)
             throws IOException, InterruptedException {
-        ReentrantLock lock = locksByVolume.computeIfAbsent(step.getVolume(), volume -> new ReentrantLock());
-        lock.lockInterruptibly();
-        try {
+        try (KeyedLock.Handle lock = locksByVolume.lock(step.getVolume())) {
             return perform(directories, step);
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.skep.agent.network.NetworkMapper;
 import org.skep.agent.state.TaskRecord;
@@ -26,6 +25,7 @@ import org.skep.api.network.SwarmNetworks;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.RuntimeVolume;
+import org.skep.api.util.KeyedLock;
 import org.skep.api.volume.VolumeDescription;
 import org.skep.api.volume.VolumeDriver;
 import org.skep.protocol.Mount;
@@ -66,7 +66,7 @@ public final class TaskAttachments {
     private final BooleanSupplier awaitingDrivers;
 
     /** Serializes driver calls for the same volume or network. */
-    private final Map<String, ReentrantLock> locks = new ConcurrentHashMap<>();
+    private final KeyedLock locks = new KeyedLock();
 
     private final Map<String, Set<String>> taskIdsByNetwork = new ConcurrentHashMap<>();
     private final Map<String, Set<String>> taskIdsByVolume = new ConcurrentHashMap<>();
@@ -100,7 +100,8 @@ public final class TaskAttachments {
     void attach(TaskRecord record) throws InterruptedException {
         Task task = record.task();
         for (Mount mount : volumeMounts(task)) {
-            try (Lock lock = lock("volume " + volume(task, mount).name())) {
+            try (KeyedLock.Handle lock =
+                    locks.lock("volume " + volume(task, mount).name())) {
                 checkData(task, mount);
                 if (attachFromEngine(record, mount)) {
                     continue;
@@ -130,7 +131,7 @@ public final class TaskAttachments {
                 throw new DependencyUnavailableException("this host has no address on network "
                         + network.getSpec().getAnnotations().getName() + " yet");
             }
-            try (Lock lock = lock("network " + network.getId())) {
+            try (KeyedLock.Handle lock = locks.lock("network " + network.getId())) {
                 users(taskIdsByNetwork, network.getId()).add(task.getId());
                 if (!record.content().containsNetworkNames(network.getId())) {
                     record.update(builder -> builder.putNetworkNames(network.getId(), PENDING));
@@ -266,7 +267,8 @@ public final class TaskAttachments {
                 var driver = drivers.volumeDriver(driverName(mount));
                 boolean inEngine = isInEngine(record.content(), mount);
                 if (inEngine || driver.isPresent()) {
-                    try (Lock lock = lock("volume " + volume(task, mount).name())) {
+                    try (KeyedLock.Handle lock =
+                            locks.lock("volume " + volume(task, mount).name())) {
                         if (!inEngine) {
                             release(() -> driver.get().unmount(volume(task, mount), task.getId()));
                         }
@@ -280,7 +282,7 @@ public final class TaskAttachments {
             Network network = attachment.getNetwork();
             var driver = drivers.networkDriver(driverName(network));
             if (record.content().containsNetworkNames(network.getId()) && driver.isPresent()) {
-                try (Lock lock = lock("network " + network.getId())) {
+                try (KeyedLock.Handle lock = locks.lock("network " + network.getId())) {
                     if (removeUser(taskIdsByNetwork, network.getId(), task)) {
                         release(() -> driver.get().release(NetworkMapper.toDescription(network)));
                     }
@@ -297,7 +299,8 @@ public final class TaskAttachments {
             if (mount.getSource().isEmpty()) {
                 var driver = drivers.volumeDriver(driverName(mount));
                 if (driver.isPresent()) {
-                    try (Lock lock = lock("volume " + volume(task, mount).name())) {
+                    try (KeyedLock.Handle lock =
+                            locks.lock("volume " + volume(task, mount).name())) {
                         release(() -> driver.get().remove(volume(task, mount)));
                     }
                 }
@@ -331,7 +334,7 @@ public final class TaskAttachments {
      * @param action receives the IDs of the tasks that use the volume
      */
     public <T> T withUsers(String volume, UsersAction<T> action) throws InterruptedException {
-        try (Lock lock = lock("volume " + volume)) {
+        try (KeyedLock.Handle lock = locks.lock("volume " + volume)) {
             return action.run(Set.copyOf(taskIdsByVolume.getOrDefault(volume, Set.of())));
         }
     }
@@ -460,16 +463,5 @@ public final class TaskAttachments {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-    }
-
-    private Lock lock(String name) throws InterruptedException {
-        ReentrantLock lock = locks.computeIfAbsent(name, key -> new ReentrantLock());
-        lock.lockInterruptibly();
-        return lock::unlock;
-    }
-
-    private interface Lock extends AutoCloseable {
-        @Override
-        void close();
     }
 }

@@ -46,7 +46,7 @@ public final class EngineImages implements NodeImages, ImagePusher {
     private final Optional<PulledImages> pulled;
     private final Map<String, String> nodeLabels;
     private final Supplier<Optional<Path>> buildx;
-    private final KeyedLock tagLocks = new KeyedLock();
+    private final TagLocks tagLocks = new TagLocks();
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile SwarmRegistry registry;

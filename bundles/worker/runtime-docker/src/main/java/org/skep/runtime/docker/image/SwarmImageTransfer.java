@@ -25,6 +25,7 @@ import org.skep.api.runtime.ResolvedImage;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.SwarmImageName;
 import org.skep.api.runtime.SwarmRegistry;
+import org.skep.api.util.KeyedLock;
 import org.skep.runtime.docker.client.EngineConnection;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
@@ -123,13 +124,10 @@ public final class SwarmImageTransfer {
                     : EngineErrors.pullFailure(image, e.getMessage(), e);
         }
         String localName = localName(pinned.toString());
-        locks.lock(pinned.digest());
-        try {
+        try (KeyedLock.Handle lock = locks.lock(pinned.digest())) {
             if (findId(localName).isEmpty()) {
                 download(current, pinned, enginePull);
             }
-        } finally {
-            locks.unlock(pinned.digest());
         }
         if (requested.digest().isEmpty()) {
             tag(localName, localRepository(requested), requested.tag());
@@ -172,8 +170,8 @@ public final class SwarmImageTransfer {
                         "no such image on this node: " + image,
                         "name the image with \"docker tag\" first"));
         SwarmImageName pinned;
-        locks.lock(image.toString());
-        try (SwarmRegistry.Login login = target.login()) {
+        try (KeyedLock.Handle lock = locks.lock(image.toString());
+                SwarmRegistry.Login login = target.login()) {
             String repository = login.credentials().server() + "/" + image.repository();
             tag(id, repository, image.tag());
             try {
@@ -181,8 +179,6 @@ public final class SwarmImageTransfer {
             } finally {
                 untag(repository + ":" + image.tag());
             }
-        } finally {
-            locks.unlock(image.toString());
         }
         // Tasks on this node then need no pull.
         tag(id, localRepository(pinned), localTag(pinned));

@@ -4,16 +4,10 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 
-/** A lock for each key, so that only users of the same key wait for each other. Not reentrant. */
-final class KeyedLock {
+/** Locks the sets of tags that builds write. Not reentrant. */
+final class TagLocks {
 
     private final Set<String> locked = new HashSet<>();
-
-    synchronized void lock(String key) throws InterruptedException {
-        while (!locked.add(key)) {
-            wait();
-        }
-    }
 
     synchronized void unlock(String key) {
         locked.remove(key);
