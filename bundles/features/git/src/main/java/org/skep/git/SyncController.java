@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -35,7 +34,7 @@ public final class SyncController implements Controller {
     private final StackDeployer deployer;
 
     /** The last operation of each stack in this leadership. */
-    private final Map<String, SyncOperation> started = new HashMap<>();
+    private final Map<String, StartedSync> started = new HashMap<>();
 
     private Operations operations;
     private ReleaseTracker releases;
@@ -70,7 +69,7 @@ public final class SyncController implements Controller {
         List<GitStack> stacks = new ArrayList<>(GitStack.all(swarm.view()));
         // If operations are scarce, the stack that has waited longest is next.
         stacks.sort(Comparator.comparing(
-                stack -> lastOperation(stack).map(SyncOperation::start).orElse(Instant.MIN)));
+                stack -> lastOperation(stack).map(StartedSync::start).orElse(Instant.MIN)));
         List<Duration> delays = new ArrayList<>();
         for (GitStack stack : stacks) {
             reconcile(swarm, stack, running.contains(stack.name())).ifPresent(delays::add);
@@ -78,7 +77,7 @@ public final class SyncController implements Controller {
         return delays.stream().min(Comparator.naturalOrder());
     }
 
-    private Optional<SyncOperation> lastOperation(GitStack stack) {
+    private Optional<StartedSync> lastOperation(GitStack stack) {
         return Optional.ofNullable(started.get(stack.name()));
     }
 
@@ -107,7 +106,7 @@ public final class SyncController implements Controller {
         if (operations.running().size() < MAX_OPERATIONS) {
             SyncOperation operation = new SyncOperation(stack, swarm.now(), new DeployLog(), repositories, deployer);
             operations.start(stack.name(), SyncOperation.TIMEOUT, operation);
-            started.put(stack.name(), operation);
+            started.put(stack.name(), StartedSync.of(operation));
         }
         return Optional.of(LOG_INTERVAL);
     }
@@ -135,10 +134,7 @@ public final class SyncController implements Controller {
     }
 
     private void supervise(Swarm swarm, GitStack stack) throws InterruptedException {
-        Optional<SyncOperation> wanted = lastOperation(stack)
-                .filter(operation -> operation.stack().source().equals(stack.source()))
-                .filter(operation -> !stack.has(SyncState.SUSPENSION)
-                        || operation.stack().get(SyncState.SUSPENSION).equals(stack.get(SyncState.SUSPENSION)));
+        Optional<StartedSync> wanted = lastOperation(stack).filter(operation -> operation.isWantedBy(stack));
         if (wanted.isEmpty()) {
             operations.cancel(stack.name());
         } else if (wanted.get().log().takeChange(swarm.now(), LOG_INTERVAL)) {
@@ -153,9 +149,7 @@ public final class SyncController implements Controller {
         }
         // A request that the last operation has failed to end waits for the interval, which prevents a busy loop.
         return Optional.of(lastOperation(stack)
-                .filter(last -> Stream.of(SyncState.POLL_REQUEST, SyncState.DEPLOY_REQUEST)
-                        .allMatch(type -> !stack.has(type)
-                                || stack.get(type).equals(last.stack().get(type))))
+                .filter(last -> last.coversRequestsOf(stack))
                 .filter(last -> !now.isBefore(last.start()))
                 .map(last ->
                         Duration.between(now, last.start().plus(stack.source().interval())))

@@ -2,14 +2,19 @@ package org.skep.git;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.skep.api.testing.Eventually.eventually;
 import static org.skep.git.GitFixture.INTERVAL;
 import static org.skep.git.GitFixture.SERVICE;
 import static org.skep.git.GitFixture.STACK;
 
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.lang.ref.WeakReference;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +24,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.alert.Condition;
+import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.RestoreMode;
+import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.TaskInfo;
 import org.skep.api.webhook.WebhookHandler;
 import org.skep.testkit.TestSwarm;
@@ -67,6 +74,38 @@ class SyncControllerTest {
         assertThat(git.deploys).containsExactly("c1", "c2");
         assertThat(git.state()).isEqualTo("synced c3 c3");
         assertThat(git.conditions()).isEmpty();
+    }
+
+    @Test
+    void keepsNoOldStateOfTheSwarmInMemory() {
+        List<WeakReference<Object>> views = new ArrayList<>();
+        swarm.stop(git.controller);
+        swarm.start(proxy(
+                Controller.class,
+                (self, method, arguments) -> method.getName().equals("reconcile")
+                        ? git.controller.reconcile(recordingViews((Swarm) arguments[0], views))
+                        : method.invoke(git.controller, arguments)));
+        pollOften();
+
+        assertThat(views).isNotEmpty();
+        eventually("the views are garbage collected", () -> {
+            System.gc();
+            return views.stream().allMatch(view -> view.get() == null);
+        });
+    }
+
+    private static Swarm recordingViews(Swarm target, List<WeakReference<Object>> views) {
+        return proxy(Swarm.class, (self, method, arguments) -> {
+            Object result = method.invoke(target, arguments);
+            if (method.getName().equals("view")) {
+                views.add(new WeakReference<>(result));
+            }
+            return result;
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     @Test
