@@ -83,6 +83,10 @@ public final class BundleDiagnostics {
 
     /** Returns one line per problem. */
     List<String> diagnose(Bundle bundle) {
+        return BundleStates.unlessUninstalled(bundle, this::findProblems).orElse(List.of());
+    }
+
+    private List<String> findProblems(Bundle bundle) {
         List<String> lines = new ArrayList<>();
         String state = BundleStates.of(bundle);
         if (starting.contains(bundle.getBundleId())) {

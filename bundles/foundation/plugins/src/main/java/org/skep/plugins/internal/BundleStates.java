@@ -1,5 +1,7 @@
 package org.skep.plugins.internal;
 
+import java.util.Optional;
+import java.util.function.Function;
 import org.osgi.framework.Bundle;
 
 /** Converts OSGi bundle state constants to names. */
@@ -24,5 +26,17 @@ final class BundleStates {
 
     static boolean isStopped(Bundle bundle) {
         return bundle.getState() == Bundle.INSTALLED || bundle.getState() == Bundle.RESOLVED;
+    }
+
+    /** Returns empty if another thread uninstalls the bundle meanwhile. Such a bundle has no start level or revision. */
+    static <T> Optional<T> unlessUninstalled(Bundle bundle, Function<Bundle, T> reader) {
+        try {
+            return Optional.of(reader.apply(bundle));
+        } catch (RuntimeException e) {
+            if (bundle.getState() == Bundle.UNINSTALLED) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 }

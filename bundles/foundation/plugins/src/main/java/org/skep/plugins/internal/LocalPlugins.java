@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -54,7 +53,9 @@ public final class LocalPlugins implements Plugins {
 
     @Override
     public List<BundleInfo> bundles() {
-        return mapBundles(this::describe).toList();
+        return Arrays.stream(context.getBundles())
+                .flatMap(bundle -> BundleStates.unlessUninstalled(bundle, this::describe).stream())
+                .toList();
     }
 
     private BundleInfo describe(Bundle bundle) {
@@ -65,20 +66,6 @@ public final class LocalPlugins implements Plugins {
                 BundleStates.of(bundle),
                 bundle.adapt(BundleStartLevel.class).getStartLevel(),
                 origin(bundle));
-    }
-
-    /** Leaves out a bundle that another thread uninstalls meanwhile. Such a bundle has no start level or revision. */
-    private <T> Stream<T> mapBundles(Function<Bundle, T> mapper) {
-        return Arrays.stream(context.getBundles()).flatMap(bundle -> {
-            try {
-                return Stream.of(mapper.apply(bundle));
-            } catch (RuntimeException e) {
-                if (bundle.getState() == Bundle.UNINSTALLED) {
-                    return Stream.empty();
-                }
-                throw e;
-            }
-        });
     }
 
     @Override
@@ -206,7 +193,8 @@ public final class LocalPlugins implements Plugins {
             return diagnostics.diagnose(find(idOrName.get()));
         }
         return Stream.concat(
-                        mapBundles(diagnostics::diagnose).flatMap(List::stream), deployDirectory.rejections().stream())
+                        Arrays.stream(context.getBundles()).flatMap(bundle -> diagnostics.diagnose(bundle).stream()),
+                        deployDirectory.rejections().stream())
                 .sorted(Comparator.comparing(line -> !BundleDiagnostics.isFault(line)))
                 .toList();
     }
