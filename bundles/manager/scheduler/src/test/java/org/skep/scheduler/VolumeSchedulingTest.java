@@ -369,7 +369,9 @@ class VolumeSchedulingTest extends SchedulerFixture {
 
         String task = task("second", mounting(source));
 
-        assertThat(status(task).getErr()).startsWith("the volume name DATA differs from volume data only in case");
+        assertThat(status(task).getErr())
+                .startsWith("the volume name DATA differs from volume data only in case")
+                .contains("remove volume data, which deletes its data");
         assertThat(find(task).getNodeId()).isEmpty();
     }
 

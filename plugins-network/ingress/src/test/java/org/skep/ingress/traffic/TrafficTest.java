@@ -92,6 +92,24 @@ class TrafficTest {
     }
 
     @Test
+    void dropsTheTotalsOfTasksAndRoutesWithoutRequests() {
+        TrafficCounters counters = nodes.values().iterator().next();
+        send(1, 200, 1);
+        for (int hour = 0; hour < 8; hour++) {
+            swarm.advance(Duration.ofHours(1));
+            counters.add(Request.observe("::1 ::1 200 1 1 -- other-1 - a.test a.test GET /", 0)
+                    .orElseThrow());
+        }
+
+        assertThat(counters.totals().values()).extracting(Counts::requests).containsExactlyInAnyOrder(8L, 9L);
+
+        swarm.advance(Duration.ofHours(1));
+        assertThat(counters.totals()).hasSize(2);
+        swarm.advance(Duration.ofHours(7));
+        assertThat(counters.totals()).isEmpty();
+    }
+
+    @Test
     void alertRequiresEnoughRequestsAndOutlastsABurst() {
         send(4, 500, 1);
         assertThat(source.conditions()).as("too few requests").isEmpty();
