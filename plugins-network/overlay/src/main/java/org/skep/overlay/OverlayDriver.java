@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -256,6 +257,8 @@ public final class OverlayDriver implements NetworkDriver, Departure {
      * release started on Engine 28 have wrong MAC addresses.
      */
     private void repairRunningTasks() {
+        repairedNetworks.retainAll(
+                dataPlane.overlays().stream().map(OverlayNetwork::networkId).collect(Collectors.toSet()));
         for (OverlayNetwork overlay : dataPlane.overlays()) {
             if (!repairedNetworks.contains(overlay.networkId())) {
                 taskInterfaces.tasksOn(overlay).forEach(container -> thread.execute(() -> repair(container)));

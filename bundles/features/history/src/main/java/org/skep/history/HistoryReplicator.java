@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
@@ -73,7 +74,9 @@ public final class HistoryReplicator {
         try {
             Instant now = swarm.now();
             Map<String, HistoryCopy.Request> requests = new HashMap<>();
-            for (NodeInfo node : swarm.localView().nodes()) {
+            List<NodeInfo> nodes = swarm.localView().nodes();
+            copiedUntil.keySet().retainAll(nodes.stream().map(NodeInfo::id).toList());
+            for (NodeInfo node : nodes) {
                 if (node.manager() && !node.down() && !node.id().equals(nodeId)) {
                     Instant since = copiedUntil.getOrDefault(node.id(), Instant.EPOCH);
                     requests.put(node.id(), new HistoryCopy.Request(since, Optional.empty()));

@@ -122,6 +122,10 @@ public record OverlayNetwork(
 
     /** Returns the name of the engine's bridge, to which containers are connected. */
     public String bridge() {
+        return bridge(vni);
+    }
+
+    public static String bridge(int vni) {
         return "sb" + vni;
     }
 

@@ -153,6 +153,8 @@ public final class OverlayLinks {
     public boolean tearDown(int vni) throws InterruptedException {
         written.clear();
         deleteInterface(OverlayNetwork.tunnel(vni));
+        interfaceIndexes.remove(OverlayNetwork.bridge(vni));
+        interfaceIndexes.remove(OverlayNetwork.tunnel(vni));
         return true;
     }
 

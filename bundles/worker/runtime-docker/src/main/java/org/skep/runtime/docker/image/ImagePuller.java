@@ -82,7 +82,8 @@ public final class ImagePuller {
         if (isImmutable(image) || !isFromRegistry(image)) {
             return;
         }
-        if (lastTimeouts.getOrDefault(image, Instant.MIN).isAfter(Instant.now().minus(REFRESH_BACKOFF))) {
+        lastTimeouts.values().removeIf(Instant.now().minus(REFRESH_BACKOFF)::isAfter);
+        if (lastTimeouts.containsKey(image)) {
             LOG.warn("Using the local image {}, because its registry timed out recently", image);
             return;
         }
