@@ -78,6 +78,8 @@ public final class StoreLoop implements Timers, AutoCloseable {
         synchronized (lock) {
             changes = queued;
             latest = view;
+            // If the watched kinds rarely change, the view would keep an old version of all tables in memory.
+            view = null;
             queued = new ArrayList<>();
             scheduled = false;
             needsResync |= changesDropped;

@@ -1,7 +1,9 @@
 package org.skep.store.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.skep.api.testing.Eventually.eventually;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -10,6 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.protocol.Node;
+import org.skep.protocol.Task;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.View;
@@ -124,6 +127,20 @@ class StoreLoopTest {
     }
 
     @Test
+    void keepsNoViewBetweenChanges() {
+        start();
+        node("n1");
+        loops.settle();
+        store.write(tx -> tx.create(Task.newBuilder().setId("unwatched").build()));
+
+        assertThat(recorder.calls).endsWith("changed n1");
+        eventually("the old view is garbage collected", () -> {
+            System.gc();
+            return recorder.lastView.get() == null;
+        });
+    }
+
+    @Test
     void deliversNothingAfterClose() {
         start().close();
         node("n1");
@@ -137,6 +154,7 @@ class StoreLoopTest {
         private final List<String> calls = new ArrayList<>();
         private RuntimeException failure;
         private Timers timers;
+        private WeakReference<View> lastView;
 
         @Override
         public void attach(Timers clock) {
@@ -150,6 +168,7 @@ class StoreLoopTest {
 
         @Override
         public void changed(View view, List<Change> changes) {
+            lastView = new WeakReference<>(view);
             record("changed "
                     + String.join(" ", changes.stream().map(Change::id).toList()));
         }
