@@ -90,10 +90,13 @@ final class LeaderCallAttempt<Q, A> extends ClientCall.Listener<A> {
             if (cancelled) {
                 return;
             }
+            if (leader.isPresent()) {
+                // A call can close before its start returns, and then removes the listener.
+                leaderTracker.addListener(leaderListener);
+            }
             call.start(this, copy);
         }
         if (leader.isPresent()) {
-            leaderTracker.addListener(leaderListener);
             // The leader may have changed before the listener was added.
             leaderTracker.status().ifPresent(leaderListener);
         }

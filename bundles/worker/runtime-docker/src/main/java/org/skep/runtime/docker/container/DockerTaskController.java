@@ -89,10 +89,10 @@ public final class DockerTaskController implements TaskController {
     private final Set<DockerAttachSession> attachSessions = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> clientAttached = new CompletableFuture<>();
     /**
-     * Completes with the error if the container cannot be started. Such a container never exits, so attached clients
-     * would otherwise wait forever.
+     * The error if the container cannot be started. Such a container never exits, so attached clients would otherwise
+     * wait forever.
      */
-    private final CompletableFuture<String> startFailure = new CompletableFuture<>();
+    private volatile Optional<String> startFailure = Optional.empty();
     /** Whether the container is reused from an earlier task, and this task has not started it yet. */
     private boolean resumePending;
 
@@ -336,7 +336,8 @@ public final class DockerTaskController implements TaskController {
             }
         } catch (SkepException e) {
             if (!e.code().equals(RuntimeDriver.UNAVAILABLE)) {
-                startFailure.complete(e.getMessage());
+                startFailure = Optional.of(e.getMessage());
+                attachSessions.forEach(session -> session.abort(e.getMessage()));
             }
             throw e;
         }
@@ -507,7 +508,7 @@ public final class DockerTaskController implements TaskController {
                 attachSessions::remove);
         attachSessions.add(attachment);
         attachment.start();
-        startFailure.thenAccept(attachment::abort);
+        startFailure.ifPresent(attachment::abort);
         return attachment;
     }
 
