@@ -93,7 +93,8 @@ public final class LocalSwarmBundles implements SwarmBundles {
         Map<String, State> states = new TreeMap<>();
         for (Bundle bundle : context.getBundles()) {
             if (files.isSwarmPlugin(bundle)) {
-                states.put(bundle.getSymbolicName(), state(bundle));
+                BundleStates.unlessUninstalled(bundle, this::state)
+                        .ifPresent(state -> states.put(bundle.getSymbolicName(), state));
             }
         }
         return states;
