@@ -26,7 +26,7 @@ enum Measure {
     // A segment grows in steps of 256 KiB.
     RAFT("disk, Raft log", "KiB", 256, 0),
     // Counts only files, because restic does not remove its up to 768 directories of a repository.
-    RESTIC_CACHE("disk, cache of restic", "KiB", 64, 0),
+    RESTIC_CACHE("disk, cache of restic", "KiB", 4, 0),
     // The charts' history and the list of pulled images add less than 1 KiB in each cycle.
     OTHER_STATE("disk, other state", "KiB", 64, 0),
     // restic leaves some unused data in the repository.

@@ -111,6 +111,10 @@ public final class ResticRepository {
         Result result = run(ROOT, OPEN_TIMEOUT, List.of("snapshots", "--json", "--no-lock", "--host", HOST));
         ResticOutput output = result.output();
         if (result.status() == 0) {
+            new SnapshotCache(cache)
+                    .retainOnly(output.result().stream()
+                            .map(fields -> fields.get("id"))
+                            .collect(Collectors.toSet()));
             return Optional.of(output.result().stream()
                     .map(fields -> VolumeSnapshot.newBuilder()
                             .setId(fields.get("id"))

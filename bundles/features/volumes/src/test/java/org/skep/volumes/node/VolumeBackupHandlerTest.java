@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,6 +134,15 @@ class VolumeBackupHandlerTest {
                 .isEqualTo("rwxr-x---");
         assertThat(data.getParent().toFile().list()).containsExactlyInAnyOrder("_data", "_skep");
         assertThat(new MarkerFile(data).seriesForBackup()).isEqualTo("restored");
+
+        // As if another node had deleted the snapshot.
+        Files.delete(root.resolve("backups/data/snapshots").resolve(kept.get(2).getId()));
+        perform(Action.LIST);
+        try (Stream<Path> cached = Files.walk(root.resolve("restic-cache"))) {
+            assertThat(cached.map(file -> file.getFileName().toString()))
+                    .contains(kept.get(1).getId())
+                    .doesNotContain(kept.get(2).getId());
+        }
 
         step.setSnapshot("f".repeat(64));
         assertThat(attempt(Action.DOWNLOAD).getProblem().getCode()).isEqualTo(ErrorCodes.NOT_FOUND);
