@@ -100,14 +100,18 @@ abstract class RouteTrafficCases extends SharedSwarmCases {
     }
 
     private void mergesTheLogs(VirtualHost via) {
-        hosts.all().forEach(host -> assertThat(status(host, "/missing?key=hunter2"))
-                .isEqualTo("404"));
-        eventually(
-                "all requests are logged",
-                () -> via.skep("route logs --status 404 " + SITE).out().split("/missing").length == 4);
+        for (VirtualHost host : hosts.all()) {
+            assertThat(status(host, "/missing?key=hunter2")).isEqualTo("404");
+            // The proxy may log a request after the client has received the response.
+            eventually("the request to " + host + " is logged", () -> via.skep("route logs --status 404 " + SITE)
+                    .out()
+                    .lines()
+                    .anyMatch(line -> line.contains("Z " + host.name() + " ") && line.contains("/missing")));
+        }
         List<String> lines = via.skep("route logs --since 5m --status 404 " + SITE).lines().stream()
                 .filter(line -> line.contains("/missing"))
                 .toList();
+        assertThat(lines).hasSize(3);
         for (int i = 0; i < 3; i++) {
             assertThat(lines.get(i))
                     .matches("\\S+Z host" + (i + 1) + " [0-9.]+ GET shop.test /missing 404 [0-9]+ms web\\.1\\.\\w{12}");

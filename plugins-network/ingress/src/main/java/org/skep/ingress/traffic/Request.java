@@ -30,8 +30,11 @@ public record Request(
     /** The flag in the options of a route that has no access log. */
     public static final String LOG_OFF_FLAG = "q";
 
-    /** The fields that the client controls are last, or encoded, so that they cannot shift the other fields. */
-    public static final String LOG_FORMAT = "%ci %[var(txn.client)] %ST %Ta %Tr %ts/%[var(txn.grpc)] %s"
+    /**
+     * The fields that the client controls are last, or encoded, so that they cannot shift the other fields. A replaced
+     * process of an earlier version omits the parts after a slash.
+     */
+    public static final String LOG_FORMAT = "%ci %[var(txn.client)] %ST %Ta %Tr %ts/%[var(txn.grpc)]/%[date(0,ms)] %s"
             + " %[var(txn.options),field(1,|)] %[var(txn.address)] %[var(txn.host),bytes(0,253),url_enc] %HM %HPO";
 
     /** As in nginx. HAProxy reports no status, or a status that it never sent. */
@@ -50,14 +53,20 @@ public record Request(
     record Observed(
             Request request, long latencyMillis, boolean connectionError, boolean logged, RequestResult result) {}
 
-    /** Parses a line in the {@link #LOG_FORMAT}. */
-    static Optional<Observed> observe(String line, long time) {
+    /**
+     * Parses a line in the {@link #LOG_FORMAT}.
+     *
+     * @param receivedTime the time for a line that has none
+     */
+    static Optional<Observed> observe(String line, long receivedTime) {
         String[] fields = line.strip().split(" ", LOG_FIELDS);
         if (fields.length < LOG_FIELDS) {
             return Optional.empty();
         }
-        String state = fields[5].substring(0, 2);
-        int grpcStatus = grpcStatus(fields[5]);
+        String[] ending = fields[5].split("/");
+        String state = ending[0];
+        int grpcStatus = ending.length > 1 ? grpcStatus(ending[1]) : 0;
+        long time = ending.length > 2 ? Long.parseLong(ending[2]) : receivedTime;
         boolean clientClosed = state.equals("CC") || state.equals("CH") || state.equals("CQ") || state.equals("CR");
         int status = Integer.parseInt(fields[2]);
         if (clientClosed || status < 100) {
@@ -86,9 +95,7 @@ public record Request(
                 RequestResult.of(request, state, grpcStatus)));
     }
 
-    /** A replaced process of an earlier version sends only the state. */
-    private static int grpcStatus(String stateAndStatus) {
-        String status = stateAndStatus.substring(Math.min(3, stateAndStatus.length()));
+    private static int grpcStatus(String status) {
         return status.isEmpty() || status.equals(NONE) || status.length() > 2 ? 0 : Integer.parseInt(status);
     }
 

@@ -114,6 +114,31 @@ class RequestLogTest extends HaproxyFixture {
     }
 
     @Test
+    void requestKeepsItsTimeIfTheDaemonReadsTheLineLate() throws Exception {
+        apply();
+        traffic.stopListening();
+        InetSocketAddress address = new InetSocketAddress(LogReceiver.ADDRESS, httpPort);
+        DatagramPacket line = new DatagramPacket(new byte[LogReceiver.MAX_BYTES], LogReceiver.MAX_BYTES);
+        long started = System.currentTimeMillis();
+        try (DatagramSocket interceptor = new DatagramSocket(address)) {
+            interceptor.setSoTimeout(30_000);
+            get("a.test", "/late");
+            interceptor.receive(line);
+        }
+        long ended = System.currentTimeMillis();
+        Eventually.eventually("the clock advances", () -> System.currentTimeMillis() > ended);
+
+        assertThat(traffic.listen(httpPort, files.logToken())).isEmpty();
+        try (DatagramSocket sender = new DatagramSocket()) {
+            line.setSocketAddress(address);
+            sender.send(line);
+        }
+
+        // A thread of HAProxy reads the clock when it wakes up, which can be before the request.
+        assertThat(awaitLog(1).get(0).time()).isBetween(started - 60_000, ended);
+    }
+
+    @Test
     void requestsAndOtherProgramsCannotForgeLines() throws Exception {
         apply();
         try (DatagramSocket other = new DatagramSocket()) {
