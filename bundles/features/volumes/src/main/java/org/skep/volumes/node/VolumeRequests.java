@@ -22,6 +22,7 @@ import org.skep.protocol.reach.ToNode;
 import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.WorkerSession;
 import org.skep.volumes.restic.ResticRepository;
+import org.skep.volumes.restic.ResticRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,7 @@ public final class VolumeRequests implements NodeRequestProvider {
 
     @Activate
     public VolumeRequests(@Reference NodeConfig config) {
-        ResticRepository.endAbandonedProcesses(ResticRepository.cache(config.stateDir()));
+        ResticRunner.endAbandonedProcesses(ResticRepository.cache(config.stateDir()));
         backups = new VolumeBackupHandler(config.stateDir());
     }
 

@@ -1,10 +1,5 @@
 package org.skep.volumes.restic;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.OutputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,14 +11,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
-import org.skep.api.file.IoReasons;
-import org.skep.api.util.Threads;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Times;
 import org.skep.protocol.volume.SnapshotHold;
@@ -49,7 +42,6 @@ public final class ResticRepository {
     private static final String OPERATOR_TAG = "operator-";
 
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(40);
-    private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(5);
 
     /** The leader limits the time of long commands, and cancels the request. */
     private static final Duration NO_TIMEOUT = Duration.ofDays(365);
@@ -57,11 +49,10 @@ public final class ResticRepository {
     /** A REST server takes a repository with such a name for a part of another repository. */
     private static final Set<String> REST_PATHS = Set.of("config", "data", "index", "keys", "locks", "snapshots");
 
-    private static final String DUMP = "dump";
     private static final int STATUS_INCOMPLETE = 3;
     private static final Path ROOT = Path.of("/");
 
-    private final String program;
+    private final ResticRunner runner;
     private final Path cache;
     private final StoredBackupTarget target;
     private final String location;
@@ -69,29 +60,12 @@ public final class ResticRepository {
     private record Result(int status, ResticOutput output) {}
 
     public ResticRepository(String program, Path cache, StoredBackupTarget target, String volume) {
-        this.program = program;
         this.cache = cache;
         this.target = target;
         String base = target.getTarget().getRepository();
         String name = base.startsWith("rest:") && REST_PATHS.contains(volume) ? "_" + volume : volume;
         this.location = base.endsWith("/") || base.endsWith(":") ? base + name : base + "/" + name;
-    }
-
-    /**
-     * Ends the restic processes of a daemon that was killed. A download of restic 0.14 prints nothing, so the download
-     * outlives the daemon, and would write into the directory of the next attempt.
-     */
-    public static void endAbandonedProcesses(Path cache) {
-        if (Files.exists(cache)) {
-            Set<ProcessHandle> own = ProcessHandle.current().descendants().collect(Collectors.toSet());
-            ProcessHandle.allProcesses()
-                    .filter(process -> process.info()
-                                    .arguments()
-                                    .filter(arguments -> List.of(arguments).contains("--cache-dir=" + cache))
-                                    .isPresent()
-                            && !own.contains(process))
-                    .forEach(ProcessHandle::destroyForcibly);
-        }
+        this.runner = new ResticRunner(program, cache, target, location);
     }
 
     public static Path cache(Path stateDir) {
@@ -344,7 +318,7 @@ public final class ResticRepository {
     public void read(String id) throws InterruptedException {
         // A dump ends with status 0 at a directory that it cannot read. Measuring the size reads all directories.
         restoredSize(id);
-        require(List.of(DUMP, "--no-lock", id, "/"));
+        require(List.of(ResticRunner.DUMP, "--no-lock", id, "/"));
     }
 
     private ResticOutput require(List<String> arguments) throws InterruptedException {
@@ -356,111 +330,13 @@ public final class ResticRepository {
     }
 
     private Result run(Path workingDirectory, Duration timeout, List<String> arguments) throws InterruptedException {
-        Process process = start(workingDirectory, arguments);
         ResticOutput output = new ResticOutput();
-        InputStream messages = printsData(arguments) ? process.getErrorStream() : process.getInputStream();
-        Thread reader = Threads.create("skep-restic-output", () -> readOutput(messages, output));
-        try {
-            reader.start();
-            sendPassword(process, output);
-            if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS)) {
-                requireLockRemoval(output);
-                throw unreachable(("no response in " + timeout.toSeconds() + " s. " + output.reason()).strip());
-            }
-            reader.join(OUTPUT_TIMEOUT.toMillis());
-            return new Result(process.exitValue(), output);
-        } finally {
-            if (process.isAlive()) {
-                List<ProcessHandle> children = process.descendants().toList();
-                process.destroyForcibly();
-                children.forEach(ProcessHandle::destroyForcibly);
-                // The caller may delete files that restic writes.
-                process.onExit().join();
-            }
+        OptionalInt status = runner.run(workingDirectory, timeout, arguments, output);
+        if (status.isEmpty()) {
+            requireLockRemoval(output);
+            throw unreachable(("no response in " + timeout.toSeconds() + " s. " + output.reason()).strip());
         }
-    }
-
-    private static boolean printsData(List<String> arguments) {
-        return arguments.get(0).equals(DUMP);
-    }
-
-    /** No credential is an argument, because every user of the host can read arguments. */
-    private Process start(Path workingDirectory, List<String> arguments) {
-        List<String> command = new ArrayList<>(
-                List.of(program, "--password-file=/dev/stdin", "--cache-dir=" + cache, "--cleanup-cache"));
-        target.getTarget().getOptionsMap().forEach((key, value) -> command.add("--option=" + csv(key + "=" + value)));
-        command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command).directory(workingDirectory.toFile());
-        if (printsData(arguments)) {
-            builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        } else {
-            builder.redirectErrorStream(true);
-        }
-        Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(name -> name.startsWith("RESTIC_"));
-        environment.putAll(target.getVariablesMap());
-        environment.put("RESTIC_REPOSITORY", locationWithLogin());
-        // If skepd is killed, the next progress message ends restic with SIGPIPE.
-        environment.put("RESTIC_PROGRESS_FPS", "2");
-        try {
-            return withoutOomProtection(builder.start());
-        } catch (IOException e) {
-            throw SkepException.resource(
-                    "RESTIC_MISSING",
-                    "cannot run restic: " + IoReasons.of(e),
-                    "install restic on that node, for example with \"apt-get install restic\"",
-                    e);
-        }
-    }
-
-    /** restic can need much memory, and must not inherit the daemon's protection from the OOM killer. */
-    private static Process withoutOomProtection(Process process) {
-        Path score = Path.of("/proc", Long.toString(process.pid()), "oom_score_adj");
-        try {
-            if (Files.readString(score).startsWith("-")) {
-                Files.writeString(score, "0");
-            }
-        } catch (IOException e) {
-            // The process has already exited.
-        }
-        return process;
-    }
-
-    /** restic 0.14 reads the login of a REST server only from the URL. */
-    private String locationWithLogin() {
-        if (!location.startsWith("rest:") || !target.containsVariables("RESTIC_REST_USERNAME")) {
-            return location;
-        }
-        return location.replaceFirst(
-                "://",
-                Stream.of("RESTIC_REST_USERNAME", "RESTIC_REST_PASSWORD")
-                        .map(name -> URLEncoder.encode(target.getVariablesOrDefault(name, ""), StandardCharsets.UTF_8)
-                                .replace("+", "%20"))
-                        .collect(Collectors.joining(":", "://", "@")));
-    }
-
-    /** Uses standard input, because the JVM encodes environment variables in the charset of its locale. */
-    private void sendPassword(Process process, ResticOutput output) {
-        try (OutputStream input = process.getOutputStream()) {
-            input.write(target.getPassword().getBytes(StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            output.add("restic ended before it read the password");
-        }
-    }
-
-    /** restic parses the value of --option as CSV. */
-    private static String csv(String value) {
-        return "\"" + value.replace("\"", "\"\"") + "\"";
-    }
-
-    private static void readOutput(InputStream stream, ResticOutput output) {
-        try (BufferedReader lines = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                output.add(line);
-            }
-        } catch (IOException e) {
-            output.add("cannot read the output: " + IoReasons.of(e));
-        }
+        return new Result(status.getAsInt(), output);
     }
 
     private SkepException unreachable(String reason) {

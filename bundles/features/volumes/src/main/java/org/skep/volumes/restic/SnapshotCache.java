@@ -31,7 +31,7 @@ record SnapshotCache(Path cache) {
         }
     }
 
-    /** A repository's cache is named after an ID that the list of snapshots does not contain. */
+    /** The directory is named after the repository's ID, which the list of snapshots does not contain. */
     private Optional<Path> findDirectory(Set<String> ids) throws IOException {
         Optional<String> file =
                 ids.stream().filter(ID.asMatchPredicate()).findAny().map(id -> id.substring(0, 2) + "/" + id);
