@@ -49,6 +49,8 @@ abstract class Ipv6NetworkCases extends SharedSwarmCases {
         swarm.awaitRunning("web", 2);
         swarm.awaitRunning("client", 2);
 
+        SwarmFixture.eventually(
+                "both tasks resolve", () -> resolveIpv6("tasks.web").size() == 2);
         List<String> found = resolveIpv6("web");
         assertThat(found).as("the virtual IP").singleElement();
         assertThat(resolveIpv6("tasks.web")).hasSize(2).allSatisfy(task -> {

@@ -121,6 +121,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
         swarm.followers().forEach(other -> swarm.skep("node update --availability pause " + other));
         swarm.skep(
                 "service create -d --name picky --update-order start-first --stop-signal KILL --env NODE={{.Node.Hostname}}"
+                        + " --health-cmd '[ $NODE = " + host + " ]' --health-interval 500ms --health-retries 60"
                         + " busybox sh -c '[ $NODE = " + host + " ] && sleep 9999'");
         Set<String> tasks = swarm.awaitRunning("picky", 1);
         swarm.followers().forEach(other -> swarm.skep("node update --availability active " + other));

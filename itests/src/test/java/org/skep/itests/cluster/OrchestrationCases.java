@@ -64,9 +64,12 @@ abstract class OrchestrationCases extends SharedSwarmCases {
         String text = "line\n".repeat(200_000);
         Result echoed = hosts.get(2).skepd().shell().run("task exec -i " + remoteTask + " cat", text, LONG_TIMEOUT);
         assertThat(echoed.expectSuccess()).isEqualTo(text);
-        assertThat(swarm.leader()
-                        .skep("events --since 5m --until 0s --filter type=task --filter event=exec_end")
-                        .expectSuccess())
+        // Only the manager that was the leader has the event.
+        assertThat(hosts.all().stream()
+                        .map(host -> host.skep(
+                                        "events --since 5m --until 0s --filter type=task --filter event=exec_end")
+                                .expectSuccess())
+                        .collect(Collectors.joining()))
                 .contains(remoteTask)
                 .contains("user=local");
         assertThat(swarm.skep("task stats --no-stream " + remoteTask)).contains("box");
@@ -268,11 +271,12 @@ abstract class OrchestrationCases extends SharedSwarmCases {
     @Test
     void startFirstFallsBackToStopFirstIfTasksCannotFit() {
         swarm.skep(
-                "service create --name web --mode global --update-order start-first --update-monitor 100ms --update-delay 1s"
+                "service create --name web --mode global --update-order start-first --update-monitor 100ms --update-delay 1h"
                         + " --publish mode=host,published=8081,target=80 --stop-signal KILL web:v1");
         swarm.skep("service update --detach --image web:v2 web");
         SwarmFixture.eventually("service explain reports the fallback", () -> swarm.skep("service explain web")
                 .contains("old tasks stop first where new ones fit on no other node"));
+        swarm.skep("service update --detach --update-delay 0s web");
         swarm.skep("service wait web --timeout 60s");
         assertThat(swarm.skep("service ps --filter desired-state=running --format '{{.Image}}' web")
                         .lines())

@@ -5,6 +5,7 @@ import static org.skep.api.testing.Requirement.HAPROXY;
 import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 import static org.skep.itests.cluster.support.SwarmFixture.table;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.testing.Requires;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.FaultySite;
+import org.skep.itests.cluster.support.StreamingCommand;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.cluster.support.WebhookReceiver;
 import org.skep.itests.hosts.BackgroundProcess;
@@ -37,7 +39,7 @@ abstract class ReleaseCases extends SharedSwarmCases {
     }
 
     @Test
-    void promotesGoodReleasesAndRollsBackBadReleases() throws InterruptedException {
+    void promotesGoodReleasesAndRollsBackBadReleases() throws IOException, InterruptedException {
         client = swarm.followers().get(0);
         deploy("", FaultySite.stack(1, 0, CANARY)).expectSuccess();
         awaitVersions("v1");
@@ -132,7 +134,7 @@ abstract class ReleaseCases extends SharedSwarmCases {
         awaitProtected();
     }
 
-    private void holdsThePromotionUntilTheCanaryListens() {
+    private void holdsThePromotionUntilTheCanaryListens() throws IOException {
         swarm.skep(
                 "service create -d --name late --no-resolve-image --stop-signal KILL --update-monitor 100ms --update-canary 1"
                         + " --update-auto-promote 0s --route late.test/app:80,tls=off,strip-prefix=true busybox sh -c"
@@ -152,10 +154,11 @@ abstract class ReleaseCases extends SharedSwarmCases {
                         && get("late.test", "/app/admin/page", "ann:password").equals("page"));
 
         assertThat(swarm.runningTasks("late")).containsAll(old);
-        swarm.skep("task exec " + canary.substring(0, canary.indexOf('@'))
-                + " sh -c '(sleep 5; touch /listen) >/dev/null 2>&1 &'");
-        Result promoted = client.skep("service promote late").expect(0);
-        assertThat(promoted.err()).contains("waiting for the canaries to respond on port 80");
+        try (StreamingCommand promote = new StreamingCommand(client, "service promote late")) {
+            promote.await(() -> "waiting for the canaries to respond on port 80");
+            swarm.skep("task exec " + canary.substring(0, canary.indexOf('@')) + " touch /listen");
+            assertThat(promote.awaitExit()).as("%s", promote.lines()).isZero();
+        }
         assertThat(swarm.awaitRunning("late", 1)).containsExactly(canary);
         swarm.skep("service rm late");
     }

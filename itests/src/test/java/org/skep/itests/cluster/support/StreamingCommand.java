@@ -37,6 +37,12 @@ public final class StreamingCommand implements AutoCloseable {
         });
     }
 
+    /** Waits until the command ends, and returns its exit status. */
+    public int awaitExit() {
+        SwarmFixture.eventually("the command ends", () -> !process.isAlive());
+        return process.exitValue();
+    }
+
     @Override
     public void close() {
         process.descendants().forEach(ProcessHandle::destroy);
