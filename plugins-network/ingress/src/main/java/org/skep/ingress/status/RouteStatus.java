@@ -63,7 +63,7 @@ public record RouteStatus(String address, String service, String target, String 
 
     /** Describes the options of routes that break some valid requests. */
     public static List<String> warnings(SwarmView view, Predicate<Site.Binding> selected) {
-        return Site.stored(view).stream()
+        return RouteTable.of(view).sites().stream()
                 .flatMap(site -> site.bindings().stream())
                 .filter(selected)
                 .map(Site.Binding::route)

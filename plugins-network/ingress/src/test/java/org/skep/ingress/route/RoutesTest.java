@@ -111,6 +111,18 @@ class RoutesTest {
     }
 
     @Test
+    void warnsAboutARouteBeforeTheRouteIsPublished() {
+        try (TestSwarm withoutController = new TestSwarm()) {
+            withoutController.deploy(routed("web", "a.test:80,protocol=h2c,max-body=1M"));
+
+            assertThat(RouteStatus.warnings(withoutController.view(), binding -> true))
+                    .singleElement()
+                    .asString()
+                    .startsWith("route a.test: max-body blocks gRPC streams");
+        }
+    }
+
+    @Test
     void followsASecretWhoseNameARouteSpellsInAnotherCase() {
         swarm.start(new PasswordController());
         swarm.setSecret("users", "ann:one\nbob:two");
