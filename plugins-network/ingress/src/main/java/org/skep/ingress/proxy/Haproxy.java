@@ -33,6 +33,8 @@ final class Haproxy {
     private static final Logger LOG = LoggerFactory.getLogger(Haproxy.class);
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(5);
+    private static final long HANDOVER_POLL_MILLIS = 10;
     private static final String SOCKET_SUFFIX = ".sock";
 
     /** The configuration requires 2.6. In 3.1.0, {@code -D} exits before the process has read its certificates. */
@@ -162,6 +164,9 @@ final class Haproxy {
             // HAProxy reads the keys only when it starts.
             DirectoryTree.delete(files.certificates());
         }
+        if (previous.isPresent()) {
+            awaitListenersClosed(previous.get());
+        }
         for (AdminSocket socket : oldSockets) {
             Files.deleteIfExists(socket.path());
         }
@@ -169,6 +174,24 @@ final class Haproxy {
                 "{} HAProxy for {} routes",
                 previous.isPresent() ? "Reloaded" : "Started",
                 plan.routes().size());
+    }
+
+    /** The old process applies its rules to new connections until it has handled the signal of the new process. */
+    private static void awaitListenersClosed(AdminSocket old) throws InterruptedException {
+        long deadline = System.nanoTime() + HANDOVER_TIMEOUT.toNanos();
+        try {
+            while (old.isListening()) {
+                if (System.nanoTime() - deadline > 0) {
+                    LOG.warn(
+                            "The old HAProxy process still listens {} s after the reload",
+                            HANDOVER_TIMEOUT.toSeconds());
+                    return;
+                }
+                Thread.sleep(HANDOVER_POLL_MILLIS);
+            }
+        } catch (IOException e) {
+            LOG.debug("Cannot reach the old HAProxy process", e);
+        }
     }
 
     String findProgram() throws IOException {
