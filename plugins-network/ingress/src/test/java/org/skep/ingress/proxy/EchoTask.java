@@ -10,10 +10,13 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.runtime.PublishedPort;
+import org.skep.api.testing.Eventually;
 
 /**
  * A web server on loopback that responds with its name and the request, and echoes the lines of a WebSocket. The
@@ -23,6 +26,7 @@ final class EchoTask implements AutoCloseable {
 
     private final String name;
     private final ServerSocket listener;
+    private final Queue<String> heads = new ConcurrentLinkedQueue<>();
 
     EchoTask(String name) throws IOException {
         this.name = name;
@@ -34,6 +38,11 @@ final class EchoTask implements AutoCloseable {
     NetworkMap.Task asTaskOf(String serviceId) {
         PublishedPort port = new PublishedPort(PublishedPort.Protocol.TCP, 80, listener.getLocalPort());
         return new NetworkMap.Task(name, serviceId, name, name, "node", Map.of(), List.of(port), true);
+    }
+
+    void awaitRequest(String start) {
+        Eventually.eventually(
+                name + " receives " + start, () -> heads.stream().anyMatch(head -> head.startsWith(start)));
     }
 
     private static void startThread(Runnable work) {
@@ -84,6 +93,7 @@ final class EchoTask implements AutoCloseable {
         try (connection) {
             BufferedReader in = reader(connection);
             String head = readHead(in);
+            heads.add(head);
             if (head.contains("websocket")) {
                 write(connection, "HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: websocket\r\n");
                 write(connection, "Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n");

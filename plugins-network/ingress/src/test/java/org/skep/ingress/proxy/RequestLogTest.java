@@ -110,6 +110,7 @@ class RequestLogTest extends HaproxyFixture {
         assertThat(counts("a.test").byClass()).containsExactly(0L, 1L, 0L, 0L, 1L);
         assertThat(counts("a.test/down").connectionErrors()).isEqualTo(1);
         assertThat(counts("closed.test").errors()).isZero();
+        Eventually.eventually("the unlogged request is counted", () -> counts("quiet.test") != null);
         assertThat(counts("quiet.test").requests()).isEqualTo(1);
     }
 
@@ -195,6 +196,7 @@ class RequestLogTest extends HaproxyFixture {
         try (Socket stream = connect(httpPort);
                 Socket kept = connect(httpPort)) {
             EchoTask.write(stream, "POST / HTTP/1.0\r\nHost: a.test\r\nContent-Length: 1\r\n\r\n");
+            first.awaitRequest("POST /");
             get("a.test", "/");
             unanswered.poll(socket, plan());
             EchoTask.write(stream, "x");
@@ -220,14 +222,14 @@ class RequestLogTest extends HaproxyFixture {
         get("a.test", "/grpc/5");
         get("a.test", "/grpc/13");
         get("a.test", "/truncated");
-        for (int timeoutMillis : List.of(50, 1_200)) {
-            Socket client = connect(httpPort);
-            client.setSoTimeout(timeoutMillis);
-            assertThatThrownBy(() -> request(client, "a.test", "/hang/" + timeoutMillis, ""))
-                    .isInstanceOf(SocketTimeoutException.class);
+        try (Socket client = connect(httpPort)) {
+            EchoTask.write(client, "GET /hang HTTP/1.1\r\nHost: a.test\r\n\r\n");
+            first.awaitRequest("GET /hang");
+            client.setSoTimeout(1_200);
+            assertThatThrownBy(() -> client.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
         }
 
-        List<Request> log = awaitLog(6);
+        List<Request> log = awaitLog(5);
         assertThat(counts("a.test").errors()).as("%s", log).isEqualTo(3);
     }
 

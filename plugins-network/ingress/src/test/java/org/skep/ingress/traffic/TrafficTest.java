@@ -14,6 +14,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.api.alert.Condition;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.NodeQuery;
@@ -69,6 +71,14 @@ class TrafficTest {
         String line = "::1 ::1 " + status + " " + millis + " " + millis + " -- task-1 - a.test a.test GET /";
         nodes.values().forEach(node -> IntStream.range(0, count)
                 .forEach(i -> node.add(Request.observe(line, 0).orElseThrow())));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50, ABANDONED", "1200, ERROR"})
+    void closedRequestIsAnErrorOnlyAfterALongWait(int millis, RequestResult result) {
+        String line = "::1 ::1 -1 " + millis + " -1 CH/-/1000 task-1 - a.test a.test GET /";
+
+        assertThat(Request.observe(line, 0).orElseThrow().result()).isEqualTo(result);
     }
 
     @Test
