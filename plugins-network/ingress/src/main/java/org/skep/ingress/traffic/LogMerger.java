@@ -98,7 +98,12 @@ public final class LogMerger {
                     unfinished.add(id);
                 }
                 if (!page.requests().isEmpty()) {
-                    buffers.put(id, new ArrayDeque<>(page.requests()));
+                    // The proxy's threads can report parallel requests out of order.
+                    buffers.put(
+                            id,
+                            page.requests().stream()
+                                    .sorted(Comparator.comparingLong(Request::time))
+                                    .collect(Collectors.toCollection(ArrayDeque::new)));
                 }
             });
             // The next page of a node without buffered requests may have earlier requests.

@@ -71,6 +71,17 @@ class AccessLogTest {
     }
 
     @Test
+    void sortsRequestsThatTheProxyReportedOutOfOrder() throws Exception {
+        Request later = add("a", "a.test", 200);
+        now = now.minusMillis(5);
+        Request earlier = add("a", "a.test", 200);
+
+        merger(ALL).printNew(List.of("a"));
+
+        assertThat(printed).containsExactly(earlier, later);
+    }
+
+    @Test
     void mergesManyPagesByTime() throws Exception {
         Random random = new Random(1);
         List<Request> expected = new ArrayList<>();
