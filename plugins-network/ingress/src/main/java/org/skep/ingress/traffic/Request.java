@@ -32,10 +32,12 @@ public record Request(
 
     /**
      * The fields that the client controls are last, or encoded, so that they cannot shift the other fields. A replaced
-     * process of an earlier version omits the parts after a slash.
+     * process may have the format of another version. The gRPC status and the time therefore follow the route's flags,
+     * where version 0.3.0 ignores them.
      */
-    public static final String LOG_FORMAT = "%ci %[var(txn.client)] %ST %Ta %Tr %ts/%[var(txn.grpc)]/%[date(0,ms)] %s"
-            + " %[var(txn.options),field(1,|)] %[var(txn.address)] %[var(txn.host),bytes(0,253),url_enc] %HM %HPO";
+    public static final String LOG_FORMAT = "%ci %[var(txn.client)] %ST %Ta %Tr %ts %s"
+            + " %[var(txn.options),field(1,|)]/%[var(txn.grpc)]/%[date(0,ms)]"
+            + " %[var(txn.address)] %[var(txn.host),bytes(0,253),url_enc] %HM %HPO";
 
     /** As in nginx. HAProxy reports no status, or a status that it never sent. */
     private static final int CLIENT_CLOSED = 499;
@@ -63,10 +65,10 @@ public record Request(
         if (fields.length < LOG_FIELDS) {
             return Optional.empty();
         }
-        String[] ending = fields[5].split("/");
-        String state = ending[0];
-        int grpcStatus = ending.length > 1 ? grpcStatus(ending[1]) : 0;
-        long time = ending.length > 2 ? Long.parseLong(ending[2]) : receivedTime;
+        String state = fields[5];
+        String[] details = fields[7].split("/");
+        int grpcStatus = details.length > 1 ? grpcStatus(details[1]) : 0;
+        long time = details.length > 2 ? Long.parseLong(details[2]) : receivedTime;
         boolean clientClosed = state.equals("CC") || state.equals("CH") || state.equals("CQ") || state.equals("CR");
         int status = Integer.parseInt(fields[2]);
         if (clientClosed || status < 100) {
@@ -91,7 +93,7 @@ public record Request(
                 request,
                 responseMillis < 0 ? millis : responseMillis,
                 connectionError,
-                !fields[7].contains(LOG_OFF_FLAG),
+                !details[0].contains(LOG_OFF_FLAG),
                 RequestResult.of(request, state, grpcStatus)));
     }
 

@@ -114,24 +114,41 @@ class RequestLogTest extends HaproxyFixture {
         assertThat(counts("quiet.test").requests()).isEqualTo(1);
     }
 
+    /** Sends a request, and returns its log line instead of passing the line to the daemon. */
+    private DatagramPacket interceptLine() throws IOException {
+        traffic.stopListening();
+        DatagramPacket line = new DatagramPacket(new byte[LogReceiver.MAX_BYTES], LogReceiver.MAX_BYTES);
+        InetSocketAddress address = new InetSocketAddress(LogReceiver.ADDRESS, httpPort);
+        try (DatagramSocket interceptor = new DatagramSocket(address)) {
+            interceptor.setSoTimeout(TIMEOUT_MILLIS);
+            get("a.test", "/");
+            interceptor.receive(line);
+        }
+        line.setSocketAddress(address);
+        return line;
+    }
+
+    @Test
+    void lineHasTheFieldsThatThePreviousReleaseReads() throws Exception {
+        apply();
+
+        DatagramPacket line = interceptLine();
+
+        // That release looks only for the flag "q" in the field after the server.
+        assertThat(new String(line.getData(), 0, line.getLength(), StandardCharsets.US_ASCII).strip())
+                .matches("\\S+ 127.0.0.1 \\S+ 200 \\d+ \\d+ -- first-\\S+ [^q ]+ a.test a.test GET /");
+    }
+
     @Test
     void requestKeepsItsTimeIfTheDaemonReadsTheLineLate() throws Exception {
         apply();
-        traffic.stopListening();
-        InetSocketAddress address = new InetSocketAddress(LogReceiver.ADDRESS, httpPort);
-        DatagramPacket line = new DatagramPacket(new byte[LogReceiver.MAX_BYTES], LogReceiver.MAX_BYTES);
         long started = System.currentTimeMillis();
-        try (DatagramSocket interceptor = new DatagramSocket(address)) {
-            interceptor.setSoTimeout(30_000);
-            get("a.test", "/late");
-            interceptor.receive(line);
-        }
+        DatagramPacket line = interceptLine();
         long ended = System.currentTimeMillis();
         Eventually.eventually("the clock advances", () -> System.currentTimeMillis() > ended);
 
         assertThat(traffic.listen(httpPort, files.logToken())).isEmpty();
         try (DatagramSocket sender = new DatagramSocket()) {
-            line.setSocketAddress(address);
             sender.send(line);
         }
 

@@ -76,7 +76,7 @@ class TrafficTest {
     @ParameterizedTest
     @CsvSource({"50, ABANDONED", "1200, ERROR"})
     void closedRequestIsAnErrorOnlyAfterALongWait(int millis, RequestResult result) {
-        String line = "::1 ::1 -1 " + millis + " -1 CH/-/1000 task-1 - a.test a.test GET /";
+        String line = "::1 ::1 -1 " + millis + " -1 CH task-1 -/-/1000 a.test a.test GET /";
 
         assertThat(Request.observe(line, 0).orElseThrow().result()).isEqualTo(result);
     }
