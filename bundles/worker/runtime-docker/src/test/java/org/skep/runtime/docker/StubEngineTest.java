@@ -457,7 +457,7 @@ class StubEngineTest {
         Instant finishedAt = Instant.now().plusSeconds(60);
         String killed = container("exited", description)
                 .replace("\"ExitCode\": 3", "\"ExitCode\": 137, \"FinishedAt\": \"" + finishedAt + "\"");
-        Iterator<String> records = List.of(killed, killed.replace("137", "137, \"OOMKilled\": true"))
+        Iterator<String> records = List.of(killed, killed.replace("\"ExitCode\"", "\"OOMKilled\": true, \"ExitCode\""))
                 .iterator();
         answer("/v1.45/containers/c1/json", records::next);
         ContainerLifecycle life = new ContainerLifecycle(description, engine, threads, threads, () -> {});

@@ -529,13 +529,13 @@ class StackOperationsTest {
     @Test
     void historyShowsChangesWithoutSecretData() {
         deploy(shop());
-        deploy(shop("two", service("shop_web", spec -> {})));
+        deploy(shop("new content", service("shop_web", spec -> {})));
 
         List<StackRevision> history = stacks.history("shop");
 
         assertThat(describeChanges(history.get(0).getChangesList())).containsExactly("UPDATE shop_conf");
         assertThat(history.get(1).getChangesList()).isEmpty();
-        assertThat(history.toString()).doesNotContain("two");
+        assertThat(history.toString()).doesNotContain("new content");
     }
 
     @Test
