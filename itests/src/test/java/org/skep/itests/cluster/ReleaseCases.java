@@ -155,9 +155,10 @@ abstract class ReleaseCases extends SharedSwarmCases {
 
         assertThat(swarm.runningTasks("late")).containsAll(old);
         try (StreamingCommand promote = new StreamingCommand(client, "service promote late")) {
-            promote.await(() -> "waiting for the canaries to respond on port 80");
+            eventually("the command reports the wait", () -> promote.errorLines().stream()
+                    .anyMatch(line -> line.contains("waiting for the canaries to respond on port 80")));
             swarm.skep("task exec " + canary.substring(0, canary.indexOf('@')) + " touch /listen");
-            assertThat(promote.awaitExit()).as("%s", promote.lines()).isZero();
+            assertThat(promote.awaitExit()).as("%s", promote.errorLines()).isZero();
         }
         assertThat(swarm.awaitRunning("late", 1)).containsExactly(canary);
         swarm.skep("service rm late");

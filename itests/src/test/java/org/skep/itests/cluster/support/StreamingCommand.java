@@ -12,18 +12,28 @@ public final class StreamingCommand implements AutoCloseable {
 
     private final Process process;
     private final Path output;
+    private final Path errors;
 
     public StreamingCommand(VirtualHost host, String line) throws IOException {
         output = Files.createTempFile(host.home(), "follow", ".txt");
+        errors = Files.createTempFile(host.home(), "errors", ".txt");
         process = new ProcessBuilder(host.command(host.skepd().shell().sshCommand(line)))
-                .redirectErrorStream(true)
+                .redirectError(errors.toFile())
                 .redirectOutput(output.toFile())
                 .start();
     }
 
     public List<String> lines() {
+        return read(output);
+    }
+
+    public List<String> errorLines() {
+        return read(errors);
+    }
+
+    private static List<String> read(Path file) {
         try {
-            return Files.readAllLines(output);
+            return Files.readAllLines(file);
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
