@@ -121,7 +121,11 @@ public record DataInventory(View view) {
                 .filter(mount -> task.getStatus().getState() == TaskState.RUNNING
                         && VolumeLocations.isTracked(mount.getVolumeOptions().getDriverConfig())
                         && use.volume(task, mount).isEmpty())
-                .flatMap(mount -> use.name(task, mount).stream());
+                .flatMap(mount -> use.name(task, mount).stream())
+                .map(name -> view.volumes()
+                        .named(name)
+                        .map(other -> name + " (differs from volume " + Names.of(other) + " only in case)")
+                        .orElse(name));
     }
 
     /** Returns the anonymous volumes that only the containers show, and the nodes that did not report them. */

@@ -51,6 +51,7 @@ class DataInventoryTest {
                 .setState(TaskState.RUNNING);
 
         assertThat(new DataInventory(swarm.backup().objects()).uncovered())
-                .containsExactly(new Uncovered("unlisted volume DATA-1", "used by service db"));
+                .containsExactly(new Uncovered(
+                        "unlisted volume DATA-1 (differs from volume data-1 only in case)", "used by service db"));
     }
 }
