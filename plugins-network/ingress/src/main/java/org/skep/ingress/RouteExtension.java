@@ -134,12 +134,14 @@ public final class RouteExtension implements ServiceExtension {
         TargetProbe ownRoutes = bindings -> probe.findClosed(bindings.stream()
                 .filter(binding -> binding.serviceName().equals(name.get()))
                 .toList());
-        for (RouteStatus route : RouteStatus.all(view, ownRoutes)) {
+        RouteTable table = RouteTable.of(view);
+        for (RouteStatus route : RouteStatus.all(view, table, ownRoutes)) {
             if (route.service().equals(name.get())) {
                 lines.add("route " + route.address() + ": " + describe(route));
             }
         }
-        lines.addAll(RouteStatus.warnings(view, binding -> binding.serviceId().equals(serviceId)));
+        lines.addAll(
+                RouteStatus.warnings(view, table, binding -> binding.serviceId().equals(serviceId)));
         lines.addAll(NodeProblem.describeAll(view));
         return lines;
     }

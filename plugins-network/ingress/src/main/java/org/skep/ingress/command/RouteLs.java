@@ -24,6 +24,7 @@ import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.ingress.route.LimitedRoutes;
 import org.skep.ingress.route.NodeProblem;
+import org.skep.ingress.route.RouteTable;
 import org.skep.ingress.route.TargetProbe;
 import org.skep.ingress.status.RouteStatus;
 import org.skep.ingress.status.TrafficHistory;
@@ -66,13 +67,14 @@ public final class RouteLs implements ShellCommand, Validatable {
     public Outcome run(Session session) throws InterruptedException {
         SwarmView view = swarm.view();
         NodeProblem.describeAll(view).forEach(line -> session.err().println("Warning: " + line));
-        RouteStatus.warnings(view, binding -> LimitedRoutes.isVisible(binding, view))
+        RouteTable table = RouteTable.of(view);
+        RouteStatus.warnings(view, table, binding -> LimitedRoutes.isVisible(binding, view))
                 .forEach(line -> session.err().println("Warning: " + line));
         SwarmTraffic traffic = collect(view);
         traffic.errors().forEach(error -> session.err().println("Warning: requests are not counted: " + error));
         Function<RouteStatus, SwarmTraffic.Sum> sum = route -> traffic.of(List.of(route.address()));
         List<Column<RouteStatus>> columns = columns(sum);
-        List<RouteStatus> routes = RouteStatus.all(view, probe).stream()
+        List<RouteStatus> routes = RouteStatus.all(view, table, probe).stream()
                 .filter(route -> !view.scope().isLimited()
                         || view.service(route.service()).isPresent())
                 .toList();

@@ -27,7 +27,10 @@ public record RouteStatus(String address, String service, String target, String 
 
     /** Returns the served routes, sorted by host name and path, followed by the ignored routes. */
     public static List<RouteStatus> all(SwarmView view, TargetProbe probe) {
-        RouteTable table = RouteTable.of(view);
+        return all(view, RouteTable.of(view), probe);
+    }
+
+    public static List<RouteStatus> all(SwarmView view, RouteTable table, TargetProbe probe) {
         Set<Site.Binding> closed = probe.findClosed(
                 table.sites().stream().flatMap(site -> site.bindings().stream()).toList());
         List<RouteStatus> routes = new ArrayList<>();
@@ -62,8 +65,8 @@ public record RouteStatus(String address, String service, String target, String 
     }
 
     /** Describes the options of routes that break some valid requests. */
-    public static List<String> warnings(SwarmView view, Predicate<Site.Binding> selected) {
-        return RouteTable.of(view).sites().stream()
+    public static List<String> warnings(SwarmView view, RouteTable table, Predicate<Site.Binding> selected) {
+        return table.sites().stream()
                 .flatMap(site -> site.bindings().stream())
                 .filter(selected)
                 .map(Site.Binding::route)

@@ -114,8 +114,9 @@ class RoutesTest {
     void warnsAboutARouteBeforeTheRouteIsPublished() {
         try (TestSwarm withoutController = new TestSwarm()) {
             withoutController.deploy(routed("web", "a.test:80,protocol=h2c,max-body=1M"));
+            var view = withoutController.view();
 
-            assertThat(RouteStatus.warnings(withoutController.view(), binding -> true))
+            assertThat(RouteStatus.warnings(view, RouteTable.of(view), binding -> true))
                     .singleElement()
                     .asString()
                     .startsWith("route a.test: max-body blocks gRPC streams");
