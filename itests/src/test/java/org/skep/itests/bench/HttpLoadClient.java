@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -16,8 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Sends a few hundred requests per second to web servers in round-robin order, each on a new connection, until standard
- * input closes. Then prints the number of requests and the start time of each failed request. The user
- * part of a URL is the {@code Host} header. The first argument may be {@code --rate=N}, in requests per second.
+ * input closes. Then prints a {@link LoadReport}. The user part of a URL is the {@code Host} header. The first
+ * argument may be {@code --rate=N}, in requests per second.
  */
 public final class HttpLoadClient {
 
@@ -28,7 +29,7 @@ public final class HttpLoadClient {
     private final List<URI> targets;
     private final AtomicInteger requestCount = new AtomicInteger();
     private final AtomicInteger scheduled = new AtomicInteger();
-    private final Queue<Long> failureTimes = new ConcurrentLinkedQueue<>();
+    private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     private final long startedAt = System.nanoTime();
@@ -55,16 +56,17 @@ public final class HttpLoadClient {
             thread.join();
         }
         System.out.println(client.requestCount);
-        client.failureTimes.forEach(System.out::println);
+        client.failures.forEach(System.out::println);
     }
 
     private void sendRequests() {
         try {
             while (!stopped.await(pauseNanos(), TimeUnit.NANOSECONDS)) {
                 URI target = targets.get(requestCount.getAndIncrement() % targets.size());
-                long begin = System.currentTimeMillis();
-                if (!responds(target)) {
-                    failureTimes.add(begin);
+                Instant start = Instant.now();
+                String result = request(target);
+                if (!result.contains(" 200 ")) {
+                    failures.add(start + " " + target.getHost() + ": " + result);
                 }
             }
         } catch (InterruptedException e) {
@@ -78,7 +80,8 @@ public final class HttpLoadClient {
                 : startedAt + scheduled.getAndIncrement() * 1_000_000_000L / rate - System.nanoTime();
     }
 
-    private static boolean responds(URI target) {
+    /** Returns the status line, or the reason why there is none. */
+    private static String request(URI target) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(target.getHost(), target.getPort()), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -87,9 +90,12 @@ public final class HttpLoadClient {
                     .write(("GET " + target.getPath() + " HTTP/1.0\r\n" + host + "\r\n")
                             .getBytes(StandardCharsets.US_ASCII));
             InputStream response = socket.getInputStream();
-            return new String(response.readAllBytes(), StandardCharsets.US_ASCII).contains(" 200 ");
+            return new String(response.readAllBytes(), StandardCharsets.US_ASCII)
+                    .lines()
+                    .findFirst()
+                    .orElse("empty response");
         } catch (IOException e) {
-            return false;
+            return e.toString();
         }
     }
 }

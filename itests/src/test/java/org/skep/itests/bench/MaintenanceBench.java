@@ -27,7 +27,7 @@ public final class MaintenanceBench {
     private final VirtualHosts hosts;
 
     /** @param downtime the seconds during which the service had no running container */
-    private record Result(double seconds, double downtime, RebootingHosts.Traffic traffic) {}
+    private record Result(double seconds, double downtime, LoadReport traffic) {}
 
     private MaintenanceBench(VirtualHosts hosts) {
         this.hosts = hosts;
@@ -49,7 +49,8 @@ public final class MaintenanceBench {
                     skep.traffic().requests(), counted ? peer.traffic().requests() : "");
             print(
                     "of which failed|%d||%s",
-                    skep.traffic().failures(), counted ? peer.traffic().failures() : "");
+                    skep.traffic().failures().size(),
+                    counted ? peer.traffic().failures().size() : "");
             done = true;
         } finally {
             hosts.close(!done);
@@ -123,7 +124,7 @@ public final class MaintenanceBench {
 
     private Result result(Instant start, RebootingHosts reboots) {
         Instant end = Instant.now();
-        RebootingHosts.Traffic traffic = reboots.stop();
+        LoadReport traffic = reboots.stop();
         Instant coveredUntil = start;
         Duration downtime = Duration.ZERO;
         for (String lifetime : containerLifetimes()) {

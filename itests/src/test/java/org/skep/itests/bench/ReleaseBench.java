@@ -1,6 +1,7 @@
 package org.skep.itests.bench;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -65,7 +66,7 @@ public final class ReleaseBench extends MultiHostBench {
                     .expect(1)
                     .err();
             durations.add((System.nanoTime() - begin) / 1e9);
-            failures.add(load.finish().size() - 1.0);
+            failures.add((double) LoadReport.finish(load).failures().size());
             if (!error.contains("was rolled back")) {
                 throw new IllegalStateException(error);
             }
@@ -89,11 +90,11 @@ public final class ReleaseBench extends MultiHostBench {
                 System.err.println(result.err());
             }
         }
-        List<String> report = load.finish();
-        double requests = Double.parseDouble(report.get(0));
+        LoadReport report = LoadReport.finish(load);
+        double requests = report.requests();
         recordResult(releases + " good releases, rolled back or failed", "", failed);
         recordResult("  requests per second", "", requests * 1e9 / (System.nanoTime() - begin));
-        recordResult("  errors", "%", 100 * (report.size() - 1) / requests);
+        recordResult("  errors", "%", 100 * report.failures().size() / requests);
         orchestrator.removeStack(manager, "shop");
     }
 
@@ -136,16 +137,10 @@ public final class ReleaseBench extends MultiHostBench {
         orchestrator.runServiceCommand(manager, create.toArray(String[]::new));
         await(() -> orchestrator.running(manager, "web").size() == 3);
         BackgroundProcess load = startLoad(8080);
-        long begin = System.currentTimeMillis();
+        Instant begin = Instant.now();
         orchestrator.runServiceCommand(manager, "update", "--detach", "--env-add", "ERRORS=100", "web");
         pause(ROLLBACK_TARGET);
-        recordResult(
-                "bad release, failed requests",
-                "",
-                load.finish().stream()
-                        .skip(1)
-                        .filter(time -> Long.parseLong(time) >= begin)
-                        .count());
+        recordResult("bad release, failed requests", "", LoadReport.finish(load).failuresSince(begin));
     }
 
     private BackgroundProcess startLoad(int port) {

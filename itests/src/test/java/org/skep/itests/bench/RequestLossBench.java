@@ -1,6 +1,7 @@
 package org.skep.itests.bench;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.skep.itests.hosts.BackgroundProcess;
@@ -49,23 +50,23 @@ final class RequestLossBench {
         orchestrator.runServiceCommand(first, "update", "--detach", "--image", "web:v2", SERVICE);
         MultiHostBench.await(() -> orchestrator.updateState(first, SERVICE).equals("completed"));
         MultiHostBench.pause(SETTLE_TIME);
-        List<Long> report = client.finish().stream().map(Long::valueOf).toList();
-        sink.accept("requests while a service is updated, start-first", "", report.get(0));
-        sink.accept("of which lost", "", report.size() - 1);
+        LoadReport report = LoadReport.finish(client);
+        sink.accept("requests while a service is updated, start-first", "", report.requests());
+        sink.accept("of which lost", "", report.failures().size());
     }
 
     private void measureHostFailure(ResultSink sink) {
         BackgroundProcess client = startClient(hosts.all().subList(0, 2));
-        long begin = System.currentTimeMillis();
+        Instant begin = Instant.now();
         hosts.get(3).powerOff();
         MultiHostBench.pause(FAILOVER_TIME.multipliedBy(2));
-        List<Long> lost = client.finish().stream().skip(1).map(Long::valueOf).toList();
-        long last = lost.stream().mapToLong(at -> at - begin).max().orElse(0);
+        LoadReport report = LoadReport.finish(client);
+        long last = report.failures().stream()
+                .mapToLong(failure -> Duration.between(begin, failure.start()).toMillis())
+                .max()
+                .orElse(0);
         sink.accept("host lost, until the last lost request begins", "s", last / 1e3);
-        long late = lost.stream()
-                .filter(at -> at - begin >= FAILOVER_TIME.toMillis())
-                .count();
-        sink.accept("requests lost that begin 6 s later", "", late);
+        sink.accept("requests lost that begin 6 s later", "", report.failuresSince(begin.plus(FAILOVER_TIME)));
     }
 
     private BackgroundProcess startClient(List<VirtualHost> targets) {

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.skep.itests.bench.LoadReport;
 import org.skep.itests.cluster.support.FaultySite;
 import org.skep.itests.cluster.support.RebootingHosts;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -43,7 +44,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
                 .contains("no input");
 
         RebootingHosts reboots = new RebootingHosts(hosts, 80, 10);
-        RebootingHosts.Traffic traffic;
+        LoadReport traffic;
         try {
             assertThat(leader.skep("node reboot --all --if-required -f -d").expectSuccess())
                     .contains("1. " + leader, "service db stops")
@@ -61,7 +62,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
         }
 
         assertThat(traffic.requests()).isPositive();
-        assertThat(traffic.failures()).isZero();
+        assertThat(traffic.failures()).isEmpty();
         assertThat(swarm.runningTasks("db")).singleElement().asString().endsWith("@" + leader);
         assertThat(leader.home().resolve("docker/volumes/reboot-data/_data/log"))
                 .hasContent("start\nstop\nstart");

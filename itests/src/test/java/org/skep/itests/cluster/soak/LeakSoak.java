@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.skep.itests.bench.HttpLoadClient;
+import org.skep.itests.bench.LoadReport;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.BackgroundProcess;
 import org.skep.itests.hosts.VirtualHost;
@@ -97,7 +98,7 @@ public final class LeakSoak {
         try {
             runPhases(end);
         } finally {
-            reportRequests(load.finish());
+            reportRequests(LoadReport.finish(load));
         }
         print("cycles", cycles, "");
         for (Measure measure : Measure.values()) {
@@ -151,11 +152,11 @@ public final class LeakSoak {
     }
 
     /** @param output the number of requests, and then one line for each failed request */
-    private void reportRequests(List<String> output) {
-        print("requests", Long.parseLong(output.get(0)), "");
-        print("  failed", output.size() - 1, "");
-        if (output.size() > 1) {
-            problems.add("the first failed request started at " + Instant.ofEpochMilli(Long.parseLong(output.get(1))));
+    private void reportRequests(LoadReport report) {
+        print("requests", report.requests(), "");
+        print("  failed", report.failures().size(), "");
+        if (!report.failures().isEmpty()) {
+            problems.add("the first failed request: " + report.failures().get(0));
         }
     }
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.skep.itests.bench.LoadReport;
 import org.skep.itests.hosts.BackgroundProcess;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
@@ -17,10 +18,7 @@ public final class RebootingHosts {
     private final int port;
     private final int ratePerHost;
     private final Map<VirtualHost, BackgroundProcess> clients = new HashMap<>();
-    private int requests;
-    private int failures;
-
-    public record Traffic(int requests, int failures) {}
+    private LoadReport report = new LoadReport(0, List.of());
 
     /** @param ratePerHost the requests per second; 0 for none */
     public RebootingHosts(VirtualHosts hosts, int port, int ratePerHost) {
@@ -89,14 +87,12 @@ public final class RebootingHosts {
 
     private void stopClient(VirtualHost host) {
         if (clients.containsKey(host)) {
-            List<String> report = clients.remove(host).finish();
-            requests += Integer.parseInt(report.get(0));
-            failures += report.size() - 1;
+            report = report.plus(LoadReport.finish(clients.remove(host)));
         }
     }
 
-    public Traffic stop() {
+    public LoadReport stop() {
         hosts.all().forEach(this::stopClient);
-        return new Traffic(requests, failures);
+        return report;
     }
 }
