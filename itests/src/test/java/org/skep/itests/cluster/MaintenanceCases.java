@@ -19,6 +19,8 @@ import org.skep.itests.hosts.VirtualHosts;
 /** Tests {@code doctor}, {@code node logs} and {@code node reboot} on three managers with engines. */
 abstract class MaintenanceCases extends SharedSwarmCases {
 
+    private static final int CURL_CANNOT_CONNECT = 7;
+
     MaintenanceCases(VirtualHosts hosts, SwarmFixture swarm) {
         super(hosts, swarm);
     }
@@ -51,7 +53,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
                     .doesNotContain("service web", "2. ");
             assertThat(reboots.awaitRequest()).isSameAs(leader);
             assertThat(swarm.leader()).isNotSameAs(leader);
-            reboots.reboot(leader);
+            reboots.reboot(leader, leader.skepd()::stop, () -> startBeforeTheNetworkWorks(leader));
             assertThat(follower.skepd()
                             .shell()
                             .run("node reboot", "", Duration.ofMinutes(2))
@@ -71,6 +73,30 @@ abstract class MaintenanceCases extends SharedSwarmCases {
         swarm.skep("volume rm -f reboot-data");
     }
 
+    /** A load balancer must not select a host whose proxy cannot reach the tasks yet. */
+    private static void startBeforeTheNetworkWorks(VirtualHost host) {
+        int oldLength = host.skepd().log().length();
+        dropOverlayTraffic(host);
+        try {
+            host.skepd().launch();
+            SwarmFixture.eventually(
+                    host + " has received the routes", () -> host.skepd().log().indexOf("HAProxy", oldLength) >= 0);
+            host.run("curl", "-s", "--noproxy", "*", "http://127.0.0.1/.skep/health")
+                    .expect(CURL_CANNOT_CONNECT);
+        } finally {
+            host.run("nft", "delete table inet test").expectSuccess();
+        }
+        host.skepd().awaitReady();
+    }
+
+    private static void dropOverlayTraffic(VirtualHost host) {
+        host.run(
+                        "nft",
+                        "add table inet test; add chain inet test in { type filter hook input priority 0; };"
+                                + " add rule inet test in udp dport 4789 drop")
+                .expectSuccess();
+    }
+
     /** Returns one line for each finding. */
     private static String findings(VirtualHost via, int status) {
         return via.skep("doctor --format '{{.Severity}} {{.Check}} {{.Node}}: {{.Problem}}'")
@@ -87,11 +113,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
         assertThat(findings(via, 0)).contains("warning backups : no usable backup contains: state");
 
         List<String> programs = List.of("rsync", "restic", "haproxy", "nft");
-        host.run(
-                        "nft",
-                        "add table inet test; add chain inet test in { type filter hook input priority 0; };"
-                                + " add rule inet test in udp dport 4789 drop")
-                .expectSuccess();
+        dropOverlayTraffic(host);
         try {
             assertThat(findings(via, 1)).containsPattern("error network-paths " + host + ": .* not over UDP port 4789");
             host.run("nft", "flush chain inet test in; add rule inet test in udp dport 4789 meta length gt 1400 drop")

@@ -68,6 +68,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private static final Logger LOG = LoggerFactory.getLogger(ProxyManager.class);
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration STARTUP_RETRY_DELAY = Duration.ofMillis(250);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final NodeResources resources;
@@ -76,6 +77,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private final NodeTraffic traffic;
     private final UnansweredRequests unanswered;
     private final LoginChecker logins = new LoginChecker();
+    private final StartupWait startupWait = new StartupWait(System::nanoTime);
     private final String nodeId;
     private final String dashboardAddress;
     private final AtomicBoolean updateScheduled = new AtomicBoolean();
@@ -303,6 +305,16 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         TaskServers servers = new TaskServers(map, sourceAddress(), splits);
         OptionMaps options = OptionMaps.of(current, passwords, maintenance);
         ProxyPlan plan = ProxyPlan.of(selected, current, certificates, options, servers, dashboardAddress);
+        Optional<Site.Binding> unreachable = current.stream()
+                .flatMap(site -> site.bindings().stream())
+                .filter(binding -> binding.route().port() != 0 && servers.hasUnreachableTask(binding.serviceId()))
+                .findFirst();
+        if (!startupWait.isOver(haproxy(), plan.pools().values(), unreachable.isPresent())) {
+            if (!thread.isShutdown()) {
+                thread.schedule(this::scheduleUpdate, STARTUP_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+            }
+            return Optional.empty();
+        }
         Optional<String> logProblem = traffic.listen(selected.httpPort(), files().logToken());
         lacksLog = logProblem.isPresent();
         if (!applied.equals(Optional.of(plan))) {
@@ -312,10 +324,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
             applied = Optional.of(plan);
         }
         Optional<String> loginProblem = logins.serve(haproxy(), passwords);
-        return current.stream()
-                .flatMap(site -> site.bindings().stream())
-                .filter(binding -> binding.route().port() != 0 && servers.hasUnreachableTask(binding.serviceId()))
-                .findFirst()
+        return unreachable
                 .map(binding -> "cannot reach the tasks of service " + binding.serviceName()
                         + ", because this host has no overlay networks")
                 .or(() -> loginProblem)

@@ -127,7 +127,7 @@ public final class TcpTargetProbe implements TargetProbe, TaskProbe {
     }
 
     /** Connects to the servers in parallel, and returns the servers that refuse the connection or do not respond. */
-    private static Set<Server> probe(Stream<Server> servers) throws IOException {
+    static Set<Server> probe(Stream<Server> servers) throws IOException {
         Set<Server> failed = new HashSet<>();
         List<SocketChannel> channels = new ArrayList<>();
         try (Selector selector = Selector.open()) {
