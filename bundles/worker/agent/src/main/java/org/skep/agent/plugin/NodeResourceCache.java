@@ -65,11 +65,12 @@ public final class NodeResourceCache {
         subscriptions.forEach(subscription -> subscription.report(changed, first));
     }
 
-    /** Removes all resources, because the node has left its swarm. */
-    public void clear() {
+    /** Removes all resources, because the node has left its swarm. New watches wait for the next swarm. */
+    public synchronized void clear() {
         update(AssignmentsMessage.newBuilder()
                 .setType(AssignmentsMessage.Type.COMPLETE)
                 .build());
+        received = false;
     }
 
     /** Returns the resources that have changed since the previous call, by ID; empty for a removed resource. */

@@ -69,4 +69,17 @@ class BundleNodeResourcesTest {
 
         assertThat(seen).containsExactly("", "b", "a,b", "a", "c");
     }
+
+    @Test
+    void newWatchWaitsForTheNextSwarmAfterTheNodeHasLeft() {
+        receive(AssignmentsMessage.Type.COMPLETE, AssignmentAction.UPDATE, "p", "a");
+        cache.clear();
+        List<Integer> sizes = new ArrayList<>();
+        resources.watch(ROUTES, all -> sizes.add(all.size()));
+        loops.settle();
+
+        receive(AssignmentsMessage.Type.COMPLETE, AssignmentAction.UPDATE, "p", "b");
+
+        assertThat(sizes).containsExactly(1);
+    }
 }
