@@ -81,7 +81,16 @@ abstract class MaintenanceCases extends SharedSwarmCases {
             host.skepd().launch();
             SwarmFixture.eventually(
                     host + " has received the routes", () -> host.skepd().log().indexOf("HAProxy", oldLength) >= 0);
-            host.run("curl", "-s", "--noproxy", "*", "http://127.0.0.1/.skep/health")
+            // The retries last longer than a probe of the tasks.
+            host.run(
+                            "curl",
+                            "-s",
+                            "--retry",
+                            "2",
+                            "--retry-connrefused",
+                            "--noproxy",
+                            "*",
+                            "http://127.0.0.1/.skep/health")
                     .expect(CURL_CANNOT_CONNECT);
         } finally {
             host.run("nft", "delete table inet test").expectSuccess();

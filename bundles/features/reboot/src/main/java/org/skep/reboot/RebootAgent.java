@@ -6,14 +6,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.agent.support.BootId;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
+import org.skep.api.network.HostNetworking;
 import org.skep.api.node.RebootCommand;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.NodeRuntime;
@@ -55,7 +60,7 @@ public final class RebootAgent implements NodeQueryHandler<RebootAgent.Request, 
         REQUIRED,
         /** Whether the reboot command of the plan has failed. */
         FAILED,
-        /** Whether the runtime is unavailable. */
+        /** Whether the runtime is unavailable, or the host cannot receive traffic yet. */
         UNHEALTHY
     }
 
@@ -72,6 +77,7 @@ public final class RebootAgent implements NodeQueryHandler<RebootAgent.Request, 
     private final NodeRuntime runtime;
     private final InstantSource clock;
     private final Watch watch;
+    private final List<HostNetworking> networking = new CopyOnWriteArrayList<>();
     private volatile Attempt attempt = new Attempt("", new CompletableFuture<>());
 
     @Activate
@@ -96,6 +102,15 @@ public final class RebootAgent implements NodeQueryHandler<RebootAgent.Request, 
         this.runtime = runtime;
         this.clock = clock;
         watch = resources.watch(ORDER, orders -> orders.forEach(this::execute));
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addNetworking(HostNetworking provider) {
+        networking.add(provider);
+    }
+
+    void removeNetworking(HostNetworking provider) {
+        networking.remove(provider);
     }
 
     private void execute(Resource<Order> resource) {
@@ -158,7 +173,12 @@ public final class RebootAgent implements NodeQueryHandler<RebootAgent.Request, 
                         last.planId().equals(request.planId()) ? last.failure().getNow("") : "";
                 yield new Status(!failure.isEmpty(), failure);
             }
-            case UNHEALTHY -> checkRuntime();
+            case UNHEALTHY ->
+                networking.stream()
+                        .flatMap(provider -> provider.pendingStartup().stream())
+                        .findFirst()
+                        .map(reason -> new Status(true, reason))
+                        .orElseGet(this::checkRuntime);
         };
     }
 

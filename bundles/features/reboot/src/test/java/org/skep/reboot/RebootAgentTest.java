@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.skep.api.network.HostNetworking;
 import org.skep.api.node.RebootCommand;
 import org.skep.api.swarm.NodeResources;
 import org.skep.api.swarm.Resource;
@@ -67,5 +69,26 @@ class RebootAgentTest {
         assertThat(failure(agent, "plan")).isEqualTo("the reboot command exited with status 3: denied");
         assertThat(failure(agent, "next plan")).isEmpty();
         assertThat(runs).hasContent("run");
+    }
+
+    @Test
+    void hostIsUnhealthyUntilItCanReceiveTraffic() throws Exception {
+        RebootAgent agent =
+                new RebootAgent("n1", "boot", new RebootCommand("true"), null, deliveries, InstantSource.fixed(NOW));
+        agent.addNetworking(List::of);
+        agent.addNetworking(new HostNetworking() {
+            @Override
+            public List<String> warnings() {
+                return List.of();
+            }
+
+            @Override
+            public Optional<String> pendingStartup() {
+                return Optional.of("the proxy is starting");
+            }
+        });
+
+        assertThat(agent.handle(new RebootAgent.Request(RebootAgent.Question.UNHEALTHY, "plan")))
+                .isEqualTo(new RebootAgent.Status(true, "the proxy is starting"));
     }
 }

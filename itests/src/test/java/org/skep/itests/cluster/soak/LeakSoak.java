@@ -151,7 +151,6 @@ public final class LeakSoak {
         return SwarmFixture.swarmStatus(swarm.anyManager()).required("Term").asLong();
     }
 
-    /** @param output the number of requests, and then one line for each failed request */
     private void reportRequests(LoadReport report) {
         print("requests", report.requests(), "");
         print("  failed", report.failures().size(), "");

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -77,7 +78,6 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private final NodeTraffic traffic;
     private final UnansweredRequests unanswered;
     private final LoginChecker logins = new LoginChecker();
-    private final StartupWait startupWait = new StartupWait(System::nanoTime);
     private final String nodeId;
     private final String dashboardAddress;
     private final AtomicBoolean updateScheduled = new AtomicBoolean();
@@ -94,12 +94,15 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private volatile Optional<String> driverSource = Optional.empty();
     private volatile Optional<NetworkMap> appliedMap = Optional.empty();
     private volatile boolean departed;
+    private volatile boolean starting = true;
     private volatile List<String> warnings = List.of();
 
     // Only the thread uses these fields.
     private Optional<ProxyFiles> files = Optional.empty();
     private Optional<Haproxy> haproxy = Optional.empty();
     private Optional<ProxyPlan> applied = Optional.empty();
+    private StartupWait startupWait = new StartupWait(System::nanoTime);
+    private Optional<Future<?>> startupRetry = Optional.empty();
     private boolean failed;
     private boolean lacksLog;
     private Optional<Future<?>> checks = Optional.empty();
@@ -196,6 +199,11 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     }
 
     @Override
+    public Optional<String> pendingStartup() {
+        return starting ? Optional.of("the proxy for HTTP routes is starting") : Optional.empty();
+    }
+
+    @Override
     public Optional<String> url() {
         List<Site> current = sites;
         return selectedSettings().filter(selected -> current != null).flatMap(selected -> current.stream()
@@ -279,6 +287,8 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         if (!departed && !(received && networks.isCurrent())) {
             return;
         }
+        startupRetry.ifPresent(retry -> retry.cancel(false));
+        startupRetry = Optional.empty();
         NetworkMap map = networks.now();
         try {
             Optional<ProxySettings> selected = selectedSettings();
@@ -293,6 +303,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
             Thread.currentThread().interrupt();
             return;
         }
+        starting = startupRetry.isPresent();
         // A proxy that is not running routes to no task, and must not delay the shutdown of tasks.
         if (!failed || !isRunning()) {
             appliedMap = Optional.of(map);
@@ -309,9 +320,14 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
                 .flatMap(site -> site.bindings().stream())
                 .filter(binding -> binding.route().port() != 0 && servers.hasUnreachableTask(binding.serviceId()))
                 .findFirst();
-        if (!startupWait.isOver(haproxy(), plan.pools().values(), unreachable.isPresent())) {
+        // The settings exist only together with sites, but their watch may report first.
+        boolean complete = !current.isEmpty() && unreachable.isEmpty();
+        Stream<Server> remote =
+                plan.pools().values().stream().flatMap(Set::stream).filter(servers::crossesOverlay);
+        if (!startupWait.isOver(haproxy(), complete, remote)) {
             if (!thread.isShutdown()) {
-                thread.schedule(this::scheduleUpdate, STARTUP_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+                startupRetry = Optional.of(
+                        thread.schedule(this::scheduleUpdate, STARTUP_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS));
             }
             return Optional.empty();
         }
@@ -332,6 +348,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     }
 
     private Optional<String> stop() throws IOException {
+        startupWait = new StartupWait(System::nanoTime);
         traffic.stopListening();
         logins.close();
         lacksLog = false;

@@ -2,11 +2,10 @@ package org.skep.ingress.proxy;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,8 +21,6 @@ final class StartupWait {
     /** Redirects, the dashboard and tasks with host ports must also work without the network. */
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-    private static final int MAX_PROBES = 20;
-
     private final LongSupplier nanoTime;
     private OptionalLong start = OptionalLong.empty();
     private boolean over;
@@ -33,31 +30,29 @@ final class StartupWait {
     }
 
     /**
-     * Probes some tasks, and returns whether the wait has ended. The wait does not begin again.
+     * Returns whether the wait has ended. Until then, each call probes the tasks.
      *
-     * @param lacksDriver whether tasks are missing from the pools, because the overlay driver has not started
+     * @param complete whether the node has its routes, and the overlay driver if the routes require the driver
+     * @param remote the servers on other nodes that are reached through the ingress network
      */
-    boolean isOver(Haproxy haproxy, Collection<Set<Server>> pools, boolean lacksDriver) throws IOException {
-        over = over || haproxy.isRunning() || !lacksDriver && networkWorks(pools) || hasTimedOut();
+    boolean isOver(Haproxy haproxy, boolean complete, Stream<Server> remote) throws IOException {
+        over = over || haproxy.isRunning() || complete && networkWorks(remote.toList()) || hasTimedOut();
         return over;
     }
 
-    private static boolean networkWorks(Collection<Set<Server>> pools) throws IOException {
-        List<Server> sample = pools.stream()
-                .flatMap(Set::stream)
-                .filter(server -> !server.source().isEmpty())
-                .limit(MAX_PROBES)
-                .toList();
-        return sample.isEmpty() || !TcpTargetProbe.probe(sample.stream()).containsAll(sample);
+    private static boolean networkWorks(List<Server> remote) throws IOException {
+        return remote.isEmpty() || TcpTargetProbe.reachesAny(remote);
     }
 
     private boolean hasTimedOut() {
         if (start.isEmpty()) {
             start = OptionalLong.of(nanoTime.getAsLong());
-            LOG.info(
-                    "Waiting up to {} s for a connection to a routed task before starting HAProxy",
-                    TIMEOUT.toSeconds());
+            LOG.info("Waiting for the routes and the ingress network before starting HAProxy");
         }
-        return nanoTime.getAsLong() - start.getAsLong() >= TIMEOUT.toNanos();
+        boolean timedOut = nanoTime.getAsLong() - start.getAsLong() >= TIMEOUT.toNanos();
+        if (timedOut) {
+            LOG.warn("No routed task on another node was reachable within {} s; starting HAProxy", TIMEOUT.toSeconds());
+        }
+        return timedOut;
     }
 }

@@ -69,6 +69,12 @@ final class TaskServers {
                                 && ingressAddress(task).isPresent());
     }
 
+    /** Whether connections to the server go through the overlay network to another node. */
+    boolean crossesOverlay(Server server) {
+        return !server.source().isEmpty()
+                && !map.tasks().get(server.taskId()).nodeId().equals(map.nodeId());
+    }
+
     /** Returns the target port of each server of these tasks. */
     Map<Server, Integer> routePorts(Collection<String> taskIds) {
         Map<Server, Integer> ports = new HashMap<>();

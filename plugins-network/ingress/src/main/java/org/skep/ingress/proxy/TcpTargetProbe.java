@@ -126,8 +126,13 @@ public final class TcpTargetProbe implements TargetProbe, TaskProbe {
                 && findClosedPorts(taskIds).isEmpty();
     }
 
+    static boolean reachesAny(List<Server> servers) throws IOException {
+        List<Server> probed = servers.stream().limit(MAX_CONNECTIONS).toList();
+        return !probe(probed.stream()).containsAll(probed);
+    }
+
     /** Connects to the servers in parallel, and returns the servers that refuse the connection or do not respond. */
-    static Set<Server> probe(Stream<Server> servers) throws IOException {
+    private static Set<Server> probe(Stream<Server> servers) throws IOException {
         Set<Server> failed = new HashSet<>();
         List<SocketChannel> channels = new ArrayList<>();
         try (Selector selector = Selector.open()) {

@@ -5,8 +5,8 @@ import static org.skep.api.testing.Requirement.HAPROXY;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.testing.FreePort;
@@ -26,7 +26,7 @@ class StartupWaitTest extends HaproxyFixture {
     }
 
     private boolean isOver(Server... servers) throws IOException {
-        return wait.isOver(new Haproxy(files), List.of(Set.of(servers)), false);
+        return wait.isOver(new Haproxy(files), true, Stream.of(servers));
     }
 
     @Test
@@ -34,7 +34,10 @@ class StartupWaitTest extends HaproxyFixture {
         int port = first.asTaskOf("web").hostPorts().get(0).published();
 
         assertThat(isOver(unreachable)).isFalse();
-        assertThat(isOver(unreachable, new Server("b", LOOPBACK, port, LOOPBACK, false)))
+        Stream<Server> closed = IntStream.range(0, 50)
+                .mapToObj(n -> new Server("a" + n, LOOPBACK, unreachable.port(), LOOPBACK, false));
+        Server open = new Server("b", LOOPBACK, port, LOOPBACK, false);
+        assertThat(isOver(Stream.concat(closed, Stream.of(open)).toArray(Server[]::new)))
                 .isTrue();
         assertThat(isOver(unreachable)).isTrue();
     }
@@ -50,14 +53,13 @@ class StartupWaitTest extends HaproxyFixture {
     }
 
     @Test
-    void waitsForTheOverlayDriver() throws IOException {
-        assertThat(wait.isOver(new Haproxy(files), List.of(), true)).isFalse();
+    void waitsForTheRoutesAndTheOverlayDriver() throws IOException {
+        assertThat(wait.isOver(new Haproxy(files), false, Stream.of())).isFalse();
     }
 
     @Test
-    void ignoresTasksWithHostPorts() throws IOException {
-        assertThat(isOver(new Server("a", LOOPBACK, unreachable.port(), "", false)))
-                .isTrue();
+    void doesNotWaitWithoutRemoteTasks() throws IOException {
+        assertThat(isOver()).isTrue();
     }
 
     @Test

@@ -57,4 +57,18 @@ class TaskServersTest {
         assertThat(servers.of(BINDING)).extracting(Server::taskId).containsExactly("process");
         assertThat(servers.hasUnreachableTask("web")).isTrue();
     }
+
+    @Test
+    void onlyContainersOnOtherNodesAreReachedAcrossTheOverlay() {
+        NetworkMap map = map();
+        NetworkMap otherMap = new NetworkMap("other", map.networks(), map.hosts(), map.services(), map.tasks());
+        TaskServers local = new TaskServers(map, Optional.of("169.254.51.1"), Map.of());
+        TaskServers other = new TaskServers(otherMap, Optional.of("169.254.51.1"), Map.of());
+
+        assertThat(local.of(BINDING)).hasSize(2).noneMatch(local::crossesOverlay);
+        assertThat(other.of(BINDING))
+                .filteredOn(other::crossesOverlay)
+                .extracting(Server::taskId)
+                .containsExactly("container");
+    }
 }

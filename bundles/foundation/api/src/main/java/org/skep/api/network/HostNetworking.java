@@ -1,6 +1,7 @@
 package org.skep.api.network;
 
 import java.util.List;
+import java.util.Optional;
 import org.skep.api.runtime.PublishedPort;
 
 /** Reports this host's support for overlay networks. An overlay network driver registers it as a separate service. */
@@ -32,5 +33,13 @@ public interface HostNetworking {
      */
     default String publicKey() {
         return "";
+    }
+
+    /**
+     * Returns what is still starting before this host can receive traffic. {@code node reboot} shows the text, and does
+     * not continue with the next node. Must not block, and must become empty even if the start fails.
+     */
+    default Optional<String> pendingStartup() {
+        return Optional.empty();
     }
 }
