@@ -53,7 +53,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
                     .doesNotContain("service web", "2. ");
             assertThat(reboots.awaitRequest()).isSameAs(leader);
             assertThat(swarm.leader()).isNotSameAs(leader);
-            reboots.reboot(leader, leader.skepd()::stop, () -> startBeforeTheNetworkWorks(leader));
+            reboots.reboot(leader, leader.skepd()::stop, () -> startBeforeTheNetworkWorks(leader, follower));
             assertThat(follower.skepd()
                             .shell()
                             .run("node reboot", "", Duration.ofMinutes(2))
@@ -74,7 +74,7 @@ abstract class MaintenanceCases extends SharedSwarmCases {
     }
 
     /** A load balancer must not select a host whose proxy cannot reach the tasks yet. */
-    private static void startBeforeTheNetworkWorks(VirtualHost host) {
+    private static void startBeforeTheNetworkWorks(VirtualHost host, VirtualHost manager) {
         int oldLength = host.skepd().log().length();
         dropOverlayTraffic(host);
         try {
@@ -92,6 +92,9 @@ abstract class MaintenanceCases extends SharedSwarmCases {
                             "*",
                             "http://127.0.0.1/.skep/health")
                     .expect(CURL_CANNOT_CONNECT);
+            SwarmFixture.eventually(
+                    "the reboot waits for the proxy",
+                    () -> manager.skep("node reboot -d").out().contains("recovering; HTTP routes: "));
         } finally {
             host.run("nft", "delete table inet test").expectSuccess();
         }

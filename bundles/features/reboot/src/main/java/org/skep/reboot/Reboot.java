@@ -31,7 +31,12 @@ public record Reboot(
     public record Step(String nodeId, String hostname, boolean losesQuorum) {}
 
     /** @param workingSlots the number of working slots of each service that had a task on the node, by its ID */
-    public record Before(String bootId, String availability, boolean forceDrain, Map<String, Integer> workingSlots) {}
+    public record Before(
+            String bootId,
+            String availability,
+            boolean forceDrain,
+            Map<String, Integer> workingSlots,
+            boolean servedClients) {}
 
     /** The phases up to {@link #RECOVERING} are those of one step, in their order. */
     public enum Phase {

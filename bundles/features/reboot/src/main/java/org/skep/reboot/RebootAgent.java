@@ -60,8 +60,10 @@ public final class RebootAgent implements NodeQueryHandler<RebootAgent.Request, 
         REQUIRED,
         /** Whether the reboot command of the plan has failed. */
         FAILED,
-        /** Whether the runtime is unavailable, or the host cannot receive traffic yet. */
-        UNHEALTHY
+        /** Whether the runtime is unavailable. */
+        UNHEALTHY,
+        /** Whether the host cannot serve its clients. */
+        TRAFFIC_PROBLEM
     }
 
     public record Request(Question question, String planId) {}
@@ -173,12 +175,13 @@ public final class RebootAgent implements NodeQueryHandler<RebootAgent.Request, 
                         last.planId().equals(request.planId()) ? last.failure().getNow("") : "";
                 yield new Status(!failure.isEmpty(), failure);
             }
-            case UNHEALTHY ->
+            case UNHEALTHY -> checkRuntime();
+            case TRAFFIC_PROBLEM ->
                 networking.stream()
-                        .flatMap(provider -> provider.pendingStartup().stream())
+                        .flatMap(provider -> provider.findTrafficProblem().stream())
                         .findFirst()
                         .map(reason -> new Status(true, reason))
-                        .orElseGet(this::checkRuntime);
+                        .orElse(new Status(false, ""));
         };
     }
 

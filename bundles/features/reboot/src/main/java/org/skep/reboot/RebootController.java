@@ -37,6 +37,8 @@ public final class RebootController implements Controller {
 
     private static final String HANDOVER = "the node is handing over the leadership";
 
+    private static final Status NO_RESPONSE = new Status(true, "the node does not respond");
+
     private final ManagerStore store;
     private final NodeQueries queries;
 
@@ -125,15 +127,11 @@ public final class RebootController implements Controller {
 
     private Reboot runPhase(Reboot reboot, NodeReadiness readiness, Consensus consensus) throws InterruptedException {
         Instant now = readiness.now();
-        Node node = readiness.node();
         return switch (reboot.phase()) {
-            case WAITING ->
-                safety(reboot, readiness).map(reboot::with).orElseGet(() -> reboot.in(Phase.PREPARING, now)
-                        .with(new Reboot.Before(
-                                node.getDescription().getBootId(),
-                                node.getSpec().getAvailability().name(),
-                                node.getSpec().getForceDrain(),
-                                readiness.workingSlots())));
+            case WAITING -> {
+                Optional<String> problem = safety(reboot, readiness);
+                yield problem.isPresent() ? reboot.with(problem.get()) : prepare(reboot, readiness);
+            }
             case PREPARING -> {
                 changeNode(
                         reboot, spec -> spec.setAvailability(Availability.DRAIN).setKeepVolumes(keepsVolumes(reboot)));
@@ -164,14 +162,22 @@ public final class RebootController implements Controller {
                 yield reboot.in(Phase.RECOVERING, now);
             }
             case RECOVERING ->
-                now.isBefore(reboot.since().plus(ACTIVATION_DELAY))
-                        ? reboot
-                        : readiness
-                                .services(workingSlots(reboot), node.getSpec().getAvailability() != Availability.ACTIVE)
-                                .map(reboot::with)
-                                .orElseGet(() -> reboot.nextStep(now));
+                now.isBefore(reboot.since().plus(ACTIVATION_DELAY)) ? reboot : awaitRecovery(reboot, readiness);
             case CANCELLING, STOPPED, DONE -> reboot;
         };
+    }
+
+    private Reboot prepare(Reboot reboot, NodeReadiness readiness) throws InterruptedException {
+        Node node = readiness.node();
+        boolean servesClients =
+                ask(reboot, Question.TRAFFIC_PROBLEM).filter(Status::yes).isEmpty();
+        return reboot.in(Phase.PREPARING, readiness.now())
+                .with(new Reboot.Before(
+                        node.getDescription().getBootId(),
+                        node.getSpec().getAvailability().name(),
+                        node.getSpec().getForceDrain(),
+                        readiness.workingSlots(),
+                        servesClients));
     }
 
     private static Optional<String> safety(Reboot reboot, NodeReadiness readiness) {
@@ -203,8 +209,22 @@ public final class RebootController implements Controller {
         if (problem.isPresent()) {
             return reboot.with(problem.get());
         }
-        Status unhealthy = ask(reboot, Question.UNHEALTHY).orElse(new Status(true, "the node does not respond"));
+        Status unhealthy = ask(reboot, Question.UNHEALTHY).orElse(NO_RESPONSE);
         return unhealthy.yes() ? reboot.with(unhealthy.reason()) : reboot.in(Phase.ACTIVATING, readiness.now());
+    }
+
+    private Reboot awaitRecovery(Reboot reboot, NodeReadiness readiness) throws InterruptedException {
+        if (reboot.before().orElseThrow().servedClients()) {
+            Status problem = ask(reboot, Question.TRAFFIC_PROBLEM).orElse(NO_RESPONSE);
+            if (problem.yes()) {
+                return reboot.with(problem.reason());
+            }
+        }
+        boolean inactive = readiness.node().getSpec().getAvailability() != Availability.ACTIVE;
+        return readiness
+                .services(workingSlots(reboot), inactive)
+                .map(reboot::with)
+                .orElseGet(() -> reboot.nextStep(readiness.now()));
     }
 
     private Optional<Status> ask(Reboot reboot, Question question) throws InterruptedException {

@@ -72,7 +72,7 @@ class RebootAgentTest {
     }
 
     @Test
-    void hostIsUnhealthyUntilItCanReceiveTraffic() throws Exception {
+    void reportsTheTrafficProblemOfAnyProvider() throws Exception {
         RebootAgent agent =
                 new RebootAgent("n1", "boot", new RebootCommand("true"), null, deliveries, InstantSource.fixed(NOW));
         agent.addNetworking(List::of);
@@ -83,12 +83,12 @@ class RebootAgentTest {
             }
 
             @Override
-            public Optional<String> pendingStartup() {
+            public Optional<String> findTrafficProblem() {
                 return Optional.of("the proxy is starting");
             }
         });
 
-        assertThat(agent.handle(new RebootAgent.Request(RebootAgent.Question.UNHEALTHY, "plan")))
+        assertThat(agent.handle(new RebootAgent.Request(RebootAgent.Question.TRAFFIC_PROBLEM, "plan")))
                 .isEqualTo(new RebootAgent.Status(true, "the proxy is starting"));
     }
 }

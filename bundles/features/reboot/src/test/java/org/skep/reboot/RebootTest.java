@@ -127,6 +127,29 @@ class RebootTest {
     }
 
     @Test
+    void stopsAtANodeThatNoLongerServesItsClients() throws InterruptedException {
+        swarm.start("w1", "m2");
+        swarm.advance(30);
+        swarm.yes.put(RebootAgent.Question.TRAFFIC_PROBLEM, "no proxy");
+        boot("w1");
+        swarm.advance(200);
+
+        assertThat(swarm.reboot().describe()).contains("stopped at node w1").endsWith("no proxy");
+        assertActive("m2");
+    }
+
+    @Test
+    void ignoresATrafficProblemFromBeforeTheReboot() throws InterruptedException {
+        swarm.yes.put(RebootAgent.Question.TRAFFIC_PROBLEM, "no proxy");
+        swarm.start("w1");
+        swarm.advance(30);
+        boot("w1");
+        swarm.advance(40);
+
+        assertThat(swarm.reboot().describe()).isEqualTo("rebooted 1 node");
+    }
+
+    @Test
     void failedCommandStopsTheRebootAtOnce() throws InterruptedException {
         swarm.yes.put(RebootAgent.Question.FAILED, "exit status 1");
         swarm.start("w1");

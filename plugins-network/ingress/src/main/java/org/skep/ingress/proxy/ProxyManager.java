@@ -95,6 +95,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     private volatile Optional<NetworkMap> appliedMap = Optional.empty();
     private volatile boolean departed;
     private volatile boolean starting = true;
+    private volatile List<Server> remoteServers = List.of();
     private volatile List<String> warnings = List.of();
 
     // Only the thread uses these fields.
@@ -199,8 +200,17 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
     }
 
     @Override
-    public Optional<String> pendingStartup() {
-        return starting ? Optional.of("the proxy for HTTP routes is starting") : Optional.empty();
+    public Optional<String> findTrafficProblem() {
+        Optional<String> problem = starting
+                ? Optional.of(NodeProblem.WARNING_PREFIX + "the proxy is starting")
+                : warnings.stream().findFirst();
+        try {
+            return problem.isEmpty() && TcpTargetProbe.allUnreachable(remoteServers)
+                    ? Optional.of(NodeProblem.WARNING_PREFIX + "no task on another node is reachable")
+                    : problem;
+        } catch (IOException e) {
+            return Optional.of(NodeProblem.WARNING_PREFIX + "cannot probe the tasks: " + IoReasons.of(e));
+        }
     }
 
     @Override
@@ -322,9 +332,11 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
                 .findFirst();
         // The settings exist only together with sites, but their watch may report first.
         boolean complete = !current.isEmpty() && unreachable.isEmpty();
-        Stream<Server> remote =
-                plan.pools().values().stream().flatMap(Set::stream).filter(servers::crossesOverlay);
-        if (!startupWait.isOver(haproxy(), complete, remote)) {
+        remoteServers = plan.pools().values().stream()
+                .flatMap(Set::stream)
+                .filter(servers::crossesOverlay)
+                .toList();
+        if (!startupWait.isOver(haproxy(), complete, remoteServers)) {
             if (!thread.isShutdown()) {
                 startupRetry = Optional.of(
                         thread.schedule(this::scheduleUpdate, STARTUP_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS));
@@ -349,6 +361,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
 
     private Optional<String> stop() throws IOException {
         startupWait = new StartupWait(System::nanoTime);
+        remoteServers = List.of();
         traffic.stopListening();
         logins.close();
         lacksLog = false;

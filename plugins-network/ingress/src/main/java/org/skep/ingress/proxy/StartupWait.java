@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,13 +34,9 @@ final class StartupWait {
      * @param complete whether the node has its routes, and the overlay driver if the routes require the driver
      * @param remote the servers on other nodes that are reached through the ingress network
      */
-    boolean isOver(Haproxy haproxy, boolean complete, Stream<Server> remote) throws IOException {
-        over = over || haproxy.isRunning() || complete && networkWorks(remote.toList()) || hasTimedOut();
+    boolean isOver(Haproxy haproxy, boolean complete, List<Server> remote) throws IOException {
+        over = over || haproxy.isRunning() || complete && !TcpTargetProbe.allUnreachable(remote) || hasTimedOut();
         return over;
-    }
-
-    private static boolean networkWorks(List<Server> remote) throws IOException {
-        return remote.isEmpty() || TcpTargetProbe.reachesAny(remote);
     }
 
     private boolean hasTimedOut() {

@@ -2,6 +2,7 @@ package org.skep.ingress.proxy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -126,13 +127,23 @@ public final class TcpTargetProbe implements TargetProbe, TaskProbe {
                 && findClosedPorts(taskIds).isEmpty();
     }
 
-    static boolean reachesAny(List<Server> servers) throws IOException {
+    /** Whether there are servers, and none of them accepts or refuses a connection. */
+    static boolean allUnreachable(List<Server> servers) throws IOException {
         List<Server> probed = servers.stream().limit(MAX_CONNECTIONS).toList();
-        return !probe(probed.stream()).containsAll(probed);
+        Set<Server> refused = new HashSet<>();
+        return !probed.isEmpty() && probe(probed.stream(), refused).containsAll(probed) && refused.isEmpty();
     }
 
-    /** Connects to the servers in parallel, and returns the servers that refuse the connection or do not respond. */
     private static Set<Server> probe(Stream<Server> servers) throws IOException {
+        return probe(servers, new HashSet<>());
+    }
+
+    /**
+     * Connects to the servers in parallel, and returns the servers that refuse the connection or do not respond.
+     *
+     * @param refused receives the servers that refuse the connection
+     */
+    private static Set<Server> probe(Stream<Server> servers, Set<Server> refused) throws IOException {
         Set<Server> failed = new HashSet<>();
         List<SocketChannel> channels = new ArrayList<>();
         try (Selector selector = Selector.open()) {
@@ -152,7 +163,7 @@ public final class TcpTargetProbe implements TargetProbe, TaskProbe {
                     failed.add(server);
                 }
             }
-            failed.addAll(awaitConnections(selector));
+            failed.addAll(awaitConnections(selector, refused));
         } finally {
             for (SocketChannel channel : channels) {
                 channel.close();
@@ -162,7 +173,7 @@ public final class TcpTargetProbe implements TargetProbe, TaskProbe {
     }
 
     /** Returns the servers whose connections were not established in time. */
-    private static Set<Server> awaitConnections(Selector selector) throws IOException {
+    private static Set<Server> awaitConnections(Selector selector, Set<Server> refused) throws IOException {
         Set<Server> failed = new HashSet<>();
         Set<SelectionKey> pending = new HashSet<>(selector.keys());
         pending.forEach(key -> failed.add((Server) key.attachment()));
@@ -178,6 +189,8 @@ public final class TcpTargetProbe implements TargetProbe, TaskProbe {
                     if (((SocketChannel) key.channel()).finishConnect()) {
                         failed.remove(server);
                     }
+                } catch (ConnectException e) {
+                    refused.add(server);
                 } catch (IOException e) {
                     LOG.debug("Cannot connect to task {}", server.taskId(), e);
                 }

@@ -5,6 +5,7 @@ import static org.skep.api.testing.Requirement.HAPROXY;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,7 +19,9 @@ class StartupWaitTest extends HaproxyFixture {
 
     private Duration elapsed = Duration.ZERO;
     private final StartupWait wait = new StartupWait(() -> elapsed.toNanos());
-    private final Server unreachable = new Server("a", LOOPBACK, FreePort.next(), LOOPBACK, false);
+
+    /** The host lacks the source address, as before the overlay driver has added the address. */
+    private final Server unreachable = new Server("a", LOOPBACK, FreePort.next(), "203.0.113.77", false);
 
     @BeforeEach
     void createFiles() throws IOException {
@@ -26,7 +29,7 @@ class StartupWaitTest extends HaproxyFixture {
     }
 
     private boolean isOver(Server... servers) throws IOException {
-        return wait.isOver(new Haproxy(files), true, Stream.of(servers));
+        return wait.isOver(new Haproxy(files), true, List.of(servers));
     }
 
     @Test
@@ -34,12 +37,18 @@ class StartupWaitTest extends HaproxyFixture {
         int port = first.asTaskOf("web").hostPorts().get(0).published();
 
         assertThat(isOver(unreachable)).isFalse();
-        Stream<Server> closed = IntStream.range(0, 50)
-                .mapToObj(n -> new Server("a" + n, LOOPBACK, unreachable.port(), LOOPBACK, false));
+        Stream<Server> others = IntStream.range(0, 50)
+                .mapToObj(n -> new Server("a" + n, LOOPBACK, unreachable.port(), unreachable.source(), false));
         Server open = new Server("b", LOOPBACK, port, LOOPBACK, false);
-        assertThat(isOver(Stream.concat(closed, Stream.of(open)).toArray(Server[]::new)))
+        assertThat(isOver(Stream.concat(others, Stream.of(open)).toArray(Server[]::new)))
                 .isTrue();
         assertThat(isOver(unreachable)).isTrue();
+    }
+
+    @Test
+    void refusedConnectionShowsThatTheNetworkWorks() throws IOException {
+        assertThat(isOver(new Server("a", LOOPBACK, FreePort.next(), LOOPBACK, false)))
+                .isTrue();
     }
 
     @Test
@@ -54,7 +63,7 @@ class StartupWaitTest extends HaproxyFixture {
 
     @Test
     void waitsForTheRoutesAndTheOverlayDriver() throws IOException {
-        assertThat(wait.isOver(new Haproxy(files), false, Stream.of())).isFalse();
+        assertThat(wait.isOver(new Haproxy(files), false, List.of())).isFalse();
     }
 
     @Test

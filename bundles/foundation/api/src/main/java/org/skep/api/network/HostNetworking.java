@@ -36,10 +36,10 @@ public interface HostNetworking {
     }
 
     /**
-     * Returns what is still starting before this host can receive traffic. {@code node reboot} shows the text, and does
-     * not continue with the next node. Must not block, and must become empty even if the start fails.
+     * Returns why this host cannot serve its clients now. {@code node reboot} does not continue with the next node if the
+     * host had no such problem before its reboot. May block for a second.
      */
-    default Optional<String> pendingStartup() {
+    default Optional<String> findTrafficProblem() {
         return Optional.empty();
     }
 }
