@@ -216,8 +216,7 @@ public final class AddressResolver {
     private boolean resolvesToThisHost(String advertiseHost) {
         return IP_LITERAL.matcher(advertiseHost).matches()
                 ? isLocal(advertiseHost)
-                : resolve(advertiseHost).stream()
-                        .anyMatch(address -> address.isLoopbackAddress() || isLocal(format(address)));
+                : resolve(advertiseHost).stream().anyMatch(address -> isLocal(format(address)));
     }
 
     private void checkLocal(String requested, String advertiseHost, String extraHint) {
@@ -302,11 +301,14 @@ public final class AddressResolver {
             // Treat a host name as local, because its address may be forwarded to this host.
             return true;
         }
-        String address = format(parseLiteral(value));
-        return host.interfaces().stream()
-                .flatMap(nic -> nic.addresses().stream())
-                .map(AddressResolver::format)
-                .anyMatch(address::equals);
+        InetAddress literal = parseLiteral(value);
+        String address = format(literal);
+        // Linux accepts all of 127.0.0.0/8, although the loopback interface lists only one address.
+        return literal.isLoopbackAddress()
+                || host.interfaces().stream()
+                        .flatMap(nic -> nic.addresses().stream())
+                        .map(AddressResolver::format)
+                        .anyMatch(address::equals);
     }
 
     private static boolean isWildcard(String address) {
