@@ -23,9 +23,9 @@ import { taskDetail, taskList } from './views/tasks.js';
 const VIEWS = {
   '': ['Overview', overview],
   services: ['Services', serviceList, serviceDetail],
-  tasks: ['Tasks', taskList, taskDetail],
-  nodes: ['Nodes', nodeList, nodeDetail],
   stacks: ['Stacks', stackList, stackDetail],
+  nodes: ['Nodes', nodeList, nodeDetail],
+  tasks: ['Tasks', taskList, taskDetail],
   networks: ['Networks', networkList, networkDetail],
   volumes: ['Volumes', volumeList],
   events: ['Events', eventList],
@@ -50,7 +50,6 @@ function decodeSegment(segment) {
   }
 }
 
-let currentSection;
 function draw() {
   const [, section = '', ...rest] = location.pathname.split('/').map(decodeSegment);
   const [title, listView, detailView] = VIEWS[section] ?? ['Not found', () => h('div', { class: 'empty-page' }, h('h1', null, 'Page not found'), h('p', null, h('a', { href: '/' }, 'Overview')))];
@@ -58,8 +57,6 @@ function draw() {
   const subject = ownPage ? rest[1] : (VIEWS[section] && live[section]?.find(each => each.id === rest[0])?.name) || rest[0];
   document.title = `${subject ? `${subject} – ` : ''}${ownPage?.title ?? title} – Skep`;
   render(header, navigationBar(ownPage?.path ?? section));
-  if (section !== currentSection) header.querySelector('nav [aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
-  currentSection = section;
   render(connectionBanner, live.connection === 'lost' && h('p', null, h('strong', null, 'Connection lost'), live.lastUpdate ? [', last updated ', relativeTime(live.lastUpdate)] : '', '. Reconnecting.'));
   main.classList.toggle('stale', live.connection === 'lost' && live.lastUpdate > 0);
   if (live.connection === 'signedOut') render(main, h('div', { key: 'out' }, signInPage()));
@@ -72,15 +69,15 @@ function draw() {
   announceNewProblems();
 }
 
-/** Returns [path, title] for each page. The pages of plug-ins follow the overview. */
+/** Returns [path, title] for each tab. The pages of plug-ins come last, and the logo links to the overview. */
 function navigationLinks() {
-  const [first, ...others] = Object.entries(VIEWS).map(([path, [title]]) => [path, title])
-    .filter(([path]) => path !== 'pages' && (path !== 'plugins' || pluginPages.hasPanels));
-  return [first, ...pluginPages.pages.map(({ path, title }) => [path, title]), ...others];
+  const builtIn = Object.entries(VIEWS).map(([path, [title]]) => [path, title])
+    .filter(([path]) => path !== '' && path !== 'pages' && (path !== 'plugins' || pluginPages.hasPanels));
+  return [...builtIn, ...pluginPages.pages.map(({ path, title }) => [path, title])];
 }
 
 const navigationBar = section => [
-  h('a', { class: 'brand', href: '/' }, h('svg', { viewBox: '0 0 32 32', 'aria-hidden': 'true' }, h('path', { d: LOGO_PATH })), 'Skep'),
+  h('a', { class: 'brand', href: '/', title: 'Overview', 'aria-current': section === '' ? 'page' : undefined }, h('svg', { viewBox: '0 0 32 32', 'aria-hidden': 'true' }, h('path', { d: LOGO_PATH })), 'Skep'),
   h('nav', { 'aria-label': 'Views' }, navigationLinks().map(([path, title]) =>
     h('a', { href: `/${path}`, 'aria-current': path === section ? 'page' : undefined }, title))),
   h('button', { type: 'button', class: 'find', onclick: () => openSearch(navigate) }, 'Search', h('kbd', null, '/')),

@@ -1,14 +1,17 @@
 package org.skep.itests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.skep.api.testing.Requirement.CHROMIUM;
 import static org.skep.api.testing.Requirement.SSH;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.skep.api.testing.FreePort;
 import org.skep.api.testing.Requires;
 
 /** Tests the dashboard in a real browser against a single-node swarm. */
@@ -124,6 +127,65 @@ class DashboardIT {
             navigate("/services/web");
             browser.click("History");
         });
+    }
+
+    @Test
+    void allTabsAreVisibleOnAPhone() {
+        browser.setWidth(390);
+        try {
+            navigate("/");
+            browser.awaitText("Backups");
+
+            String tabs = "[...document.querySelectorAll('#top nav a')]";
+            assertThat(browser.evaluate(tabs + ".map(tab => tab.textContent).join()"))
+                    .startsWith("Services,Stacks,Nodes,");
+            assertThat(browser.evaluate(tabs + ".filter(tab => tab.getBoundingClientRect().left < 0"
+                            + " || tab.getBoundingClientRect().right > 390).map(tab => tab.textContent).join()"))
+                    .isEmpty();
+        } finally {
+            browser.setWidth(0);
+        }
+    }
+
+    @Test
+    void promotesAndDemotesNode() throws Exception {
+        Path state = Distribution.workDirectory("dashboard").resolve("state");
+        try (SkepNode worker = new SkepNode(state, "--runtime", "process", "--hostname", "second")) {
+            worker.start();
+            String token =
+                    node.skep("swarm join-token -q worker").expectSuccess().strip();
+            String manager = node.skep("node inspect -f {{.ManagerStatus.Addr}} self")
+                    .expectSuccess()
+                    .strip();
+            // The node is drained, so that it takes no task of the other tests.
+            worker.skep("swarm join --availability drain --listen-addr 127.0.0.1:" + FreePort.next() + " --token "
+                            + token + " " + manager)
+                    .expectSuccess();
+
+            changeRole("Promote", "Demote");
+            awaitManager(worker, true);
+            changeRole("Demote", "Promote");
+            awaitManager(worker, false);
+        } finally {
+            node.skep("node rm --force second");
+        }
+    }
+
+    private static void changeRole(String button, String nextButton) {
+        browser.retryUntilText(nextButton, () -> {
+            navigate("/nodes/second");
+            browser.awaitText("Availability");
+            if (!browser.text().contains(nextButton)) {
+                browser.click(button);
+                browser.evaluate(browser.awaitElement("dialog button.main") + ".click()");
+            }
+        });
+    }
+
+    private static void awaitManager(SkepNode other, boolean expected) {
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
+                        other.skep("info -f {{.Swarm.ControlAvailable}}").out().strip())
+                .isEqualTo(Boolean.toString(expected)));
     }
 
     @Test

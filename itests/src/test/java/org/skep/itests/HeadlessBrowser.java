@@ -100,6 +100,13 @@ final class HeadlessBrowser implements AutoCloseable {
                 .until(this::isRendered);
     }
 
+    /** @param pixels the width of the page; 0 restores the width of the window */
+    void setWidth(int pixels) {
+        call(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", pixels, "height", 0, "deviceScaleFactor", 0, "mobile", false));
+    }
+
     private boolean isRendered() {
         boolean loaded = evaluate("document.readyState").equals("complete");
         boolean rendered = evaluate("!!document.querySelector('#top nav')").equals("true");

@@ -32,12 +32,20 @@ export function nodeDetail({ nodes }, [name]) {
     fields: () => h('p', null, description),
     args: () => ['node', 'update', '--availability', value, it.reference],
   });
+  const roleButton = (label, description) => commandButton(label, {
+    title: `${label} ${it.name}?`, role: 'admin',
+    fields: () => h('p', null, description),
+    args: () => ['node', label.toLowerCase(), it.reference],
+  });
   return [
     h('header', { class: 'title' }, h('h1', null, it.name), statusBadge(...nodeState(it)),
       h('div', { class: 'buttons' },
         availabilityButton('Activate', 'active', 'The node accepts new tasks again. Tasks on other nodes are not moved back.'),
         availabilityButton('Pause', 'pause', 'Existing tasks keep running, but no new tasks are scheduled on the node.'),
-        availabilityButton('Drain', 'drain', 'Tasks on this node are stopped and rescheduled on other nodes.'))),
+        availabilityButton('Drain', 'drain', 'Tasks on this node are stopped and rescheduled on other nodes.'),
+        it.manager
+          ? roleButton('Demote', 'The node becomes a worker, and its dashboard no longer shows the swarm. Its tasks keep running.')
+          : roleButton('Promote', 'The node becomes a manager, and stores the state and the secrets of the swarm. Its tasks keep running.'))),
     propertyList([
       ['Role', roleLabel(it)],
       ['Availability', capitalize(it.availability)],

@@ -28,7 +28,9 @@ record DashboardCommandHandler(Lines commandRunner, PluginPanels panels) {
             "service promote",
             "service history",
             "service inspect",
-            "node update");
+            "node update",
+            "node promote",
+            "node demote");
 
     /** @param text the command's arguments, separated by NUL characters */
     void run(Exchange exchange, DashboardUser user, PluginPanels.Location location, String text) throws IOException {
