@@ -78,7 +78,8 @@ final class NodeConfigParser {
                 parser.get(SettingKey.UI_ADDR, NodeConfigParser::loopback)
                         .orElseGet(() -> loopback(Setting.flag(SettingKey.UI_ADDR, DEFAULT_UI_ADDR))),
                 new ApiDoors(parser.apiSockets, parser.apiAddresses, parser.get(SettingKey.API_GROUP, Setting::value)),
-                parser.backups());
+                parser.backups(),
+                parser.get(SettingKey.PUBLISH_ADDR, NodeConfigParser::loopbackIp));
         Optional.ofNullable(parser.nonRepeatableSettings.get(SettingKey.DOCKER_HOST))
                 .ifPresent(engine -> checkEngine(engine, config));
         return config;
@@ -219,6 +220,13 @@ final class NodeConfigParser {
                     + " use 127.0.0.1, and connect with ssh -L");
         }
         return address;
+    }
+
+    private static String loopbackIp(Setting setting) {
+        if (!setting.value().matches("127(\\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}")) {
+            throw setting.invalid("is not an IPv4 loopback address, such as 127.0.0.2");
+        }
+        return setting.value();
     }
 
     private static int port(Setting setting, String text) {

@@ -9,6 +9,11 @@ enum SettingKey {
     HOSTNAME("hostname", "NAME", "Name of this node (default: the host name)"),
     SSH_ADDR("ssh-addr", "HOST:PORT", "Listen address for the SSH shell (default: 127.0.0.1:8022)"),
     UI_ADDR("ui-addr", "HOST:PORT", "Listen address for the dashboard that 'skep ui' opens (default: 127.0.0.1:8023)"),
+    PUBLISH_ADDR(
+            "publish-addr",
+            "IP",
+            "Loopback address to which published ports and routes are limited, for several nodes on one machine;"
+                    + " disables overlay networks (default: all addresses)"),
     API_ADDR(
             "api-addr",
             "URL",

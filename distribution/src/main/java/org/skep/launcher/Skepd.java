@@ -1,6 +1,7 @@
 package org.skep.launcher;
 
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -66,7 +67,7 @@ public final class Skepd {
                 Path.of(System.getProperty("skep.home", ".")).toAbsolutePath().normalize();
         Installation installed = new Installation(Path.of(
                 Objects.requireNonNullElse(System.getenv(LocalVersions.INSTALLED_HOME_VARIABLE), home.toString())));
-        List<Setting> fileSettings = ConfigFile.read(installed.home().resolve("etc/skep.conf"));
+        List<Setting> fileSettings = ConfigFile.read(configFile(installed));
         if (isRepair) {
             return repair.run(
                     NodeConfigParser.of(version, repair.appendTo(flags.appendTo(fileSettings)))
@@ -92,6 +93,17 @@ public final class Skepd {
                 arguments,
                 restarter);
         return new NodeDaemon(config, distribution, versions, restarter, out, err).run(rebootCommand);
+    }
+
+    private static Path configFile(Installation installed) {
+        String selected = System.getenv().getOrDefault("SKEPD_CONFIG", "");
+        if (selected.isEmpty()) {
+            return installed.home().resolve("etc/skep.conf");
+        }
+        if (Files.notExists(Path.of(selected))) {
+            throw StartException.usage("SKEPD_CONFIG: the file '" + selected + "' does not exist");
+        }
+        return Path.of(selected);
     }
 
     private static String version() {

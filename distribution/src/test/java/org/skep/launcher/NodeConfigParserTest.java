@@ -124,6 +124,9 @@ class NodeConfigParserTest {
                 "ui-addr=0.0.0.0:8023 | --ui-addr: '0.0.0.0:8023' is not a loopback address, and the dashboard has no"
                         + " TLS: use 127.0.0.1, and connect with ssh -L",
                 "ui-addr=8023 | --ui-addr: '8023' is not of the form HOST:PORT",
+                "publish-addr=10.0.0.1 | --publish-addr: '10.0.0.1' is not an IPv4 loopback address, such as 127.0.0.2",
+                "publish-addr=127.0.0.256 | --publish-addr: '127.0.0.256' is not an IPv4 loopback address, such as"
+                        + " 127.0.0.2",
                 "runtime=podman | --runtime: 'podman' is not one of auto, docker, process",
                 "runtime= | --runtime: '' is empty",
                 "log-level=loud | --log-level: 'loud' is not one of error, warn, info, debug, trace",

@@ -152,7 +152,7 @@ final class Haproxy {
         }
         for (int port : List.of(plan.options().httpPort(), plan.options().httpsPort())) {
             if (!ownPorts.contains(Integer.toString(port))) {
-                requireFree(port);
+                requireFree(plan.options().publishAddress().orElse("0.0.0.0"), port);
             }
         }
         List<AdminSocket> oldSockets = sockets();
@@ -228,9 +228,9 @@ final class Haproxy {
     }
 
     /** If a new process cannot bind a port, the process pauses the old process's listeners while it retries. */
-    private static void requireFree(int port) throws IOException {
+    private static void requireFree(String address, int port) throws IOException {
         try (ServerSocketChannel listener = ServerSocketChannel.open()) {
-            listener.bind(new InetSocketAddress(port));
+            listener.bind(new InetSocketAddress(address, port));
         } catch (IOException e) {
             throw new IOException(
                     "cannot listen on port " + port + ": " + IoReasons.of(e)

@@ -161,9 +161,10 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
     private String listeners() {
         String tls = " ssl crt-list " + files.certificateList() + " strict-sni alpn h2,http/1.1\n";
         StringBuilder text = new StringBuilder("frontend routes\n");
-        text.append("    bind 0.0.0.0:" + options.httpPort() + "\n");
-        text.append("    bind 0.0.0.0:" + options.httpsPort() + tls);
-        if (Files.exists(Path.of("/proc/net/if_inet6"))) {
+        String address = options.publishAddress().orElse("0.0.0.0");
+        text.append("    bind " + address + ":" + options.httpPort() + "\n");
+        text.append("    bind " + address + ":" + options.httpsPort() + tls);
+        if (options.publishAddress().isEmpty() && Files.exists(Path.of("/proc/net/if_inet6"))) {
             text.append("    bind :::" + options.httpPort() + " v6only\n");
             text.append("    bind :::" + options.httpsPort() + " v6only" + tls);
         }
@@ -181,7 +182,11 @@ record HaproxyConfig(ProxyFiles files, ProxyOptions options) {
                     option dontlognull
                     http-response set-var(txn.grpc) res.hdr_val(grpc-status)
                 """.formatted(
-                LogReceiver.ADDRESS, options.httpPort(), LogReceiver.MAX_BYTES, files.logToken(), Request.LOG_FORMAT);
+                        options.logAddress().getHostString(),
+                        options.httpPort(),
+                        LogReceiver.MAX_BYTES,
+                        files.logToken(),
+                        Request.LOG_FORMAT);
     }
 
     /** Also removes the spellings with underscores, which CGI and WSGI servers treat as the same headers. */

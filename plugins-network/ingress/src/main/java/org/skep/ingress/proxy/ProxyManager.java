@@ -325,7 +325,8 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
         List<Site> current = sites;
         TaskServers servers = new TaskServers(map, sourceAddress(), splits);
         OptionMaps options = OptionMaps.of(current, passwords, maintenance);
-        ProxyPlan plan = ProxyPlan.of(selected, current, certificates, options, servers, dashboardAddress);
+        ProxyPlan plan = ProxyPlan.of(
+                selected, current, certificates, options, servers, dashboardAddress, config.publishAddress());
         Optional<Site.Binding> unreachable = current.stream()
                 .flatMap(site -> site.bindings().stream())
                 .filter(binding -> binding.route().port() != 0 && servers.hasUnreachableTask(binding.serviceId()))
@@ -343,7 +344,7 @@ public final class ProxyManager implements HostNetworking, Departure, DashboardR
             }
             return Optional.empty();
         }
-        Optional<String> logProblem = traffic.listen(selected.httpPort(), files().logToken());
+        Optional<String> logProblem = traffic.listen(plan.options().logAddress(), files().logToken());
         lacksLog = logProblem.isPresent();
         if (!applied.equals(Optional.of(plan))) {
             // New options replace the process, which cannot be polled afterwards.

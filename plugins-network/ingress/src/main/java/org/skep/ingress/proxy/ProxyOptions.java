@@ -1,12 +1,16 @@
 package org.skep.ingress.proxy;
 
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
+import org.skep.ingress.traffic.LogReceiver;
 
 /**
  * The part of the configuration whose change requires a new HAProxy process.
  *
  * @param stripDepths the numbers of path segments that routes remove, in ascending order
  * @param dashboard the address and port of this node's dashboard; empty if the dashboard has no fixed port
+ * @param publishAddress the only address to listen on; empty for all addresses
  */
 record ProxyOptions(
         int httpPort,
@@ -15,4 +19,11 @@ record ProxyOptions(
         List<String> proxyProtocolPeers,
         String clientIpHeader,
         List<Integer> stripDepths,
-        String dashboard) {}
+        String dashboard,
+        Optional<String> publishAddress) {
+
+    /** Nodes on one machine have the same HTTP port, so each needs its own address for the log. */
+    InetSocketAddress logAddress() {
+        return new InetSocketAddress(publishAddress.orElse(LogReceiver.ADDRESS), httpPort);
+    }
+}

@@ -35,7 +35,8 @@ record ProxyPlan(
             Map<String, HostCertificate> available,
             OptionMaps optionMaps,
             TaskServers servers,
-            String dashboard) {
+            String dashboard,
+            Optional<String> publishAddress) {
         Map<String, String> hosts = new TreeMap<>();
         Map<String, RouteAction> routes = new TreeMap<>();
         Map<String, Set<Server>> pools = new TreeMap<>();
@@ -70,7 +71,8 @@ record ProxyPlan(
                 settings.proxyProtocolPeers(),
                 settings.clientIpHeader(),
                 stripDepths,
-                dashboard);
+                dashboard,
+                publishAddress);
         return new ProxyPlan(options, hosts, routes, pools, certificates, optionMaps.withServers(pools.values()));
     }
 

@@ -43,19 +43,19 @@ public final class LogReceiver implements AutoCloseable {
 
     private final DatagramChannel channel;
     private final Selector selector;
-    private final int port;
+    private final InetSocketAddress address;
     private final String prefix;
     private final Consumer<String> receiver;
 
     /** @param receiver receives each line that starts with the token, without the token */
-    LogReceiver(int port, String token, Consumer<String> receiver) throws IOException {
-        this.port = port;
+    LogReceiver(InetSocketAddress address, String token, Consumer<String> receiver) throws IOException {
+        this.address = address;
         this.receiver = receiver;
         prefix = token + " ";
         channel = DatagramChannel.open(StandardProtocolFamily.INET);
         try {
             channel.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
-            channel.bind(new InetSocketAddress(ADDRESS, port)).configureBlocking(false);
+            channel.bind(address).configureBlocking(false);
             selector = Selector.open();
             channel.register(selector, SelectionKey.OP_READ);
         } catch (IOException e) {
@@ -64,8 +64,8 @@ public final class LogReceiver implements AutoCloseable {
         }
     }
 
-    boolean matches(int otherPort, String token) {
-        return port == otherPort && prefix.equals(token + " ") && channel.isOpen();
+    boolean matches(InetSocketAddress otherAddress, String token) {
+        return address.equals(otherAddress) && prefix.equals(token + " ") && channel.isOpen();
     }
 
     void start() {
@@ -106,7 +106,7 @@ public final class LogReceiver implements AutoCloseable {
                         ByteBuffer.wrap(new byte[] {127, 0, 0, 2})
                                 .order(ByteOrder.nativeOrder())
                                 .getInt(),
-                        port);
+                        address.getPort());
         try (Stream<String> lines = Files.lines(Path.of("/proc/net/udp"))) {
             return lines.map(line -> line.strip().split(" +"))
                     .filter(fields -> fields[1].equals(local))

@@ -2,6 +2,7 @@ package org.skep.ingress.traffic;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -67,20 +68,20 @@ public final class NodeTraffic implements Departure {
     }
 
     /** Starts to receive the proxy's log, unless that has happened. Returns why the log cannot be received. */
-    public synchronized Optional<String> listen(int port, String token) {
+    public synchronized Optional<String> listen(InetSocketAddress address, String token) {
         if (writer.isShutdown()
-                || receiver.filter(current -> current.matches(port, token)).isPresent()) {
+                || receiver.filter(current -> current.matches(address, token)).isPresent()) {
             return Optional.empty();
         }
         stopListening();
         startTrimming();
         try {
-            receiver = Optional.of(new LogReceiver(port, token, this::add));
+            receiver = Optional.of(new LogReceiver(address, token, this::add));
             receiver.get().start();
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of("cannot count requests: cannot listen on " + LogReceiver.ADDRESS + ":" + port + "/udp: "
-                    + IoReasons.of(e));
+            return Optional.of("cannot count requests: cannot listen on " + address.getHostString() + ":"
+                    + address.getPort() + "/udp: " + IoReasons.of(e));
         }
     }
 

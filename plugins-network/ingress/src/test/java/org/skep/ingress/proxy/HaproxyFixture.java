@@ -103,7 +103,13 @@ abstract class HaproxyFixture {
                 httpPort, httpsPort, trustedProxies, proxyProtocolPeers, clientIpHeader, THUMBPRINT, true, List.of());
         TaskServers servers = new TaskServers(map, Optional.empty(), splits);
         return ProxyPlan.of(
-                settings, sites, certificates, OptionMaps.of(sites, passwords, maintenance), servers, "127.0.0.1:8023");
+                settings,
+                sites,
+                certificates,
+                OptionMaps.of(sites, passwords, maintenance),
+                servers,
+                "127.0.0.1:8023",
+                Optional.empty());
     }
 
     List<Path> sockets() throws IOException {

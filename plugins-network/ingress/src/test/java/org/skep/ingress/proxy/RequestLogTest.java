@@ -47,7 +47,8 @@ class RequestLogTest extends HaproxyFixture {
     void listen() throws IOException {
         traffic = new NodeTraffic(directory);
         files.create();
-        assertThat(traffic.listen(httpPort, files.logToken())).isEmpty();
+        assertThat(traffic.listen(new InetSocketAddress(LogReceiver.ADDRESS, httpPort), files.logToken()))
+                .isEmpty();
     }
 
     @AfterEach
@@ -147,7 +148,8 @@ class RequestLogTest extends HaproxyFixture {
         long ended = System.currentTimeMillis();
         Eventually.eventually("the clock advances", () -> System.currentTimeMillis() > ended);
 
-        assertThat(traffic.listen(httpPort, files.logToken())).isEmpty();
+        assertThat(traffic.listen(new InetSocketAddress(LogReceiver.ADDRESS, httpPort), files.logToken()))
+                .isEmpty();
         try (DatagramSocket sender = new DatagramSocket()) {
             sender.send(line);
         }

@@ -25,6 +25,7 @@ import org.osgi.service.condition.Condition;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
 import org.skep.api.network.HostNetworking;
+import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.util.Threads;
@@ -50,6 +51,7 @@ public final class HostSupportCheck implements HostNetworking {
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     private static final String WARNING_PREFIX = "overlay networks are unavailable on this host: ";
+    private static final String LOOPBACK_ONLY = "the setting publish-addr limits the node to loopback";
 
     /**
      * The lock file that allows only one daemon per host to manage overlay networks. Two daemons would overwrite each
@@ -60,6 +62,10 @@ public final class HostSupportCheck implements HostNetworking {
     private final BundleContext context;
     private final HostSystem host;
     private final String daemonUser;
+
+    /** VXLAN and the routing mesh always use all addresses of the host. */
+    private final boolean loopbackOnly;
+
     private final ScheduledThreadPoolExecutor thread;
 
     /** Serializes checks, which share one test interface. */
@@ -78,25 +84,38 @@ public final class HostSupportCheck implements HostNetworking {
     private volatile List<PublishedPort> conflictingPorts = List.of();
 
     @Activate
-    public HostSupportCheck(BundleContext context) {
-        this(context, new LinuxHostSystem(), System.getProperty("user.name"));
+    public HostSupportCheck(BundleContext context, @Reference NodeConfig config) {
+        this(
+                context,
+                new LinuxHostSystem(),
+                System.getProperty("user.name"),
+                config.publishAddress().isPresent(),
+                Threads.scheduler("overlay-host-check"));
     }
 
     public HostSupportCheck(BundleContext context, HostSystem host, String daemonUser) {
-        this(context, host, daemonUser, Threads.scheduler("overlay-host-check"));
+        this(context, host, daemonUser, /* loopbackOnly= */ false, Threads.scheduler("overlay-host-check"));
     }
 
-    HostSupportCheck(BundleContext context, HostSystem host, String daemonUser, ScheduledThreadPoolExecutor thread) {
+    HostSupportCheck(
+            BundleContext context,
+            HostSystem host,
+            String daemonUser,
+            boolean loopbackOnly,
+            ScheduledThreadPoolExecutor thread) {
         this.thread = thread;
         this.context = context;
         this.host = host;
         this.daemonUser = daemonUser;
+        this.loopbackOnly = loopbackOnly;
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     synchronized void setRuntime(NodeRuntime newRuntime) {
         runtime = newRuntime;
-        if (isDocker()) {
+        if (isDocker() && loopbackOnly) {
+            missingRequirements = List.of(LOOPBACK_ONLY);
+        } else if (isDocker()) {
             // Check in the background, so that the daemon's start is not delayed.
             thread.execute(this::check);
         } else {
@@ -155,6 +174,9 @@ public final class HostSupportCheck implements HostNetworking {
     }
 
     private List<String> missingRequirements() {
+        if (loopbackOnly) {
+            return List.of(LOOPBACK_ONLY);
+        }
         try {
             synchronized (probeLock) {
                 return HostRequirements.findMissing(host, daemonUser, vxlanPort);

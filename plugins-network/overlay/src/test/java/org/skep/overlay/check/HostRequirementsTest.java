@@ -85,7 +85,7 @@ class HostRequirementsTest {
     void repeatsTheCheckOnlyIfTheResultCanChange(String runtimeName, String user, int timers) throws Exception {
         machine.absent.add("nft");
         ScheduledThreadPoolExecutor thread = Threads.scheduler("test");
-        HostSupportCheck check = new HostSupportCheck(null, machine, user, thread);
+        HostSupportCheck check = new HostSupportCheck(null, machine, user, /* loopbackOnly= */ false, thread);
         NodeRuntime runtime = new NamedRuntime(runtimeName);
         try {
             check.setRuntime(runtime);

@@ -35,6 +35,17 @@ final class PortRoutes {
         return backendsByPort(map, /* direct= */ false);
     }
 
+    /** Returns the same routes as {@link #of}, on only one address of this host. */
+    static Map<ListenAddress, List<InetSocketAddress>> on(String address, NetworkMap map) {
+        Map<ListenAddress, List<InetSocketAddress>> routes = new HashMap<>();
+        of(map).forEach((wildcard, backends) -> routes.put(
+                new ListenAddress(
+                        wildcard.protocol(),
+                        new InetSocketAddress(address, wildcard.address().getPort())),
+                backends));
+        return routes;
+    }
+
     /**
      * Returns the IPv6 routes for a host on which the kernel routes IPv4. A port without tasks stays closed, as it does
      * for IPv4.

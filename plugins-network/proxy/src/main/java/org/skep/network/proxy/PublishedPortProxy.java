@@ -26,6 +26,7 @@ import org.skep.api.network.HostNetworking;
 import org.skep.api.network.NetworkDriver;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.SwarmNetworks;
+import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.PublishedPort.Protocol;
 import org.skep.network.proxy.PortRoutes.ListenAddress;
 import org.slf4j.Logger;
@@ -44,6 +45,7 @@ public final class PublishedPortProxy implements HostNetworking {
     private static final int BUFFER_BYTES = 1 << 17;
 
     private final SwarmNetworks networks;
+    private final Optional<String> publishAddress;
     private final LongSupplier clock;
     private final SelectorLoop loop = new SelectorLoop(this::tick, this::hasPublishedPorts);
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
@@ -58,14 +60,24 @@ public final class PublishedPortProxy implements HostNetworking {
     private volatile List<String> warnings = List.of();
 
     @Activate
-    public PublishedPortProxy(@Reference SwarmNetworks networks) {
-        this(networks, System::nanoTime, new HostAddresses(Path.of("/proc/net")), ConnectionLimit.ofThisProcess());
+    public PublishedPortProxy(@Reference SwarmNetworks networks, @Reference NodeConfig config) {
+        this(
+                networks,
+                config.publishAddress(),
+                System::nanoTime,
+                new HostAddresses(Path.of("/proc/net")),
+                ConnectionLimit.ofThisProcess());
     }
 
     /** @param clock in nanoseconds */
     PublishedPortProxy(
-            SwarmNetworks networks, LongSupplier clock, HostAddresses addresses, ConnectionLimit connectionLimit) {
+            SwarmNetworks networks,
+            Optional<String> publishAddress,
+            LongSupplier clock,
+            HostAddresses addresses,
+            ConnectionLimit connectionLimit) {
         this.networks = networks;
+        this.publishAddress = publishAddress;
         this.clock = clock;
         this.addresses = addresses;
         this.connectionLimit = connectionLimit;
@@ -174,7 +186,7 @@ public final class PublishedPortProxy implements HostNetworking {
 
     private Map<ListenAddress, List<InetSocketAddress>> routes(NetworkMap map) {
         if (overlayDriver == null) {
-            return PortRoutes.of(map);
+            return publishAddress.map(address -> PortRoutes.on(address, map)).orElseGet(() -> PortRoutes.of(map));
         }
         servedIpv6Addresses = addresses.ipv6();
         return PortRoutes.forIpv6(map, servedIpv6Addresses);

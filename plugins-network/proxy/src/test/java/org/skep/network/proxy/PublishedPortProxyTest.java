@@ -78,7 +78,7 @@ class PublishedPortProxyTest {
     }
 
     private void begin(ConnectionLimit limit) {
-        ports = new PublishedPortProxy(networks, nanos::get, new HostAddresses(files), limit);
+        ports = new PublishedPortProxy(networks, Optional.empty(), nanos::get, new HostAddresses(files), limit);
         ports.start();
     }
 

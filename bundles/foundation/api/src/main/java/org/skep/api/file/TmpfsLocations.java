@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
@@ -34,8 +33,8 @@ public final class TmpfsLocations {
     }
 
     private static List<Path> candidates() {
-        return Stream.of("/run", System.getenv("XDG_RUNTIME_DIR"), "/dev/shm")
-                .filter(Objects::nonNull)
+        return Stream.of(System.getenv("SKEPD_TMPFS"), "/run", System.getenv("XDG_RUNTIME_DIR"), "/dev/shm")
+                .filter(directory -> directory != null && !directory.isEmpty())
                 .map(Path::of)
                 .toList();
     }

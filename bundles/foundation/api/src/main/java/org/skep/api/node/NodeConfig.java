@@ -24,6 +24,8 @@ import org.skep.api.runtime.GenericResource;
  * @param uiAddress the loopback address of the dashboard
  * @param apiDoors the Docker API endpoints, in addition to the socket in the state directory
  * @param backups the settings for scheduled backups; empty if scheduled backups are disabled
+ * @param publishAddress the only address on which this node serves published ports and routes, which is an IPv4
+ *     loopback address; empty for all addresses
  */
 public record NodeConfig(
         String version,
@@ -37,13 +39,44 @@ public record NodeConfig(
         List<GenericResource> genericResources,
         InetSocketAddress uiAddress,
         ApiDoors apiDoors,
-        Optional<Backups> backups) {
+        Optional<Backups> backups,
+        Optional<String> publishAddress) {
 
     private static final int UI_PORT = 8023;
 
     public NodeConfig {
         labels = Map.copyOf(labels);
         genericResources = List.copyOf(genericResources);
+    }
+
+    /** Publishes ports on all addresses. */
+    public NodeConfig(
+            String version,
+            Path stateDir,
+            String hostname,
+            InetSocketAddress sshAddress,
+            RuntimeChoice runtime,
+            Optional<String> dockerHost,
+            Map<String, String> labels,
+            LogLevel logLevel,
+            List<GenericResource> genericResources,
+            InetSocketAddress uiAddress,
+            ApiDoors apiDoors,
+            Optional<Backups> backups) {
+        this(
+                version,
+                stateDir,
+                hostname,
+                sshAddress,
+                runtime,
+                dockerHost,
+                labels,
+                logLevel,
+                genericResources,
+                uiAddress,
+                apiDoors,
+                backups,
+                Optional.empty());
     }
 
     /** Uses the defaults for all other settings. */

@@ -29,6 +29,7 @@ import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.ContainerLabels;
 import org.skep.api.runtime.FileOwner;
+import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.RegistryCredentials;
 import org.skep.api.runtime.ResolvedImage;
 import org.skep.api.runtime.RuntimeDriver;
@@ -89,6 +90,7 @@ public final class DockerRuntime implements RuntimeDriver {
     private final SwarmImageTransfer swarmImages;
     private final Optional<PulledImages> pulledImages;
     private final ImageDirectory imageDirectory;
+    private final Optional<String> publishAddress;
     private final ImagePuller images;
     private final ContainerEventMonitor events;
     private final EngineLogDefaults logDefaults;
@@ -120,7 +122,8 @@ public final class DockerRuntime implements RuntimeDriver {
                 REGISTRY_TIMEOUT,
                 ApiSocket.of(config),
                 cleanup.pulledImages(),
-                ImageDirectory.of(config));
+                ImageDirectory.of(config),
+                config.publishAddress());
     }
 
     /**
@@ -141,7 +144,8 @@ public final class DockerRuntime implements RuntimeDriver {
                 registryTimeout,
                 ApiSocket.NONE,
                 Optional.empty(),
-                ImageDirectory.DEFAULT);
+                ImageDirectory.DEFAULT,
+                Optional.empty());
     }
 
     private DockerRuntime(
@@ -152,7 +156,9 @@ public final class DockerRuntime implements RuntimeDriver {
             Duration registryTimeout,
             ApiSocket apiSocket,
             Optional<PulledImages> pulledImages,
-            ImageDirectory imageDirectory) {
+            ImageDirectory imageDirectory,
+            Optional<String> publishAddress) {
+        this.publishAddress = publishAddress;
         this.pulledImages = pulledImages;
         this.imageDirectory = imageDirectory;
         this.apiSocket = apiSocket;
@@ -290,7 +296,34 @@ public final class DockerRuntime implements RuntimeDriver {
         // replaced, so its mount is not redirected.
         ApiSocket socket = task.labels().containsKey(ContainerLabels.ONCE) ? ApiSocket.NONE : apiSocket;
         return new DockerTaskController(
-                task, socket, engine, images, events, new LogSizeLimiter(logDefaults), inspectExecutor, stopExecutor);
+                publishAddress.map(address -> publishOn(address, task)).orElse(task),
+                socket,
+                engine,
+                images,
+                events,
+                new LogSizeLimiter(logDefaults),
+                inspectExecutor,
+                stopExecutor);
+    }
+
+    /** A port for which the user has chosen an address keeps that address. */
+    private static TaskDescription publishOn(String address, TaskDescription task) {
+        List<PublishedPort> ports = task.ports().stream()
+                .map(port -> port.address().isEmpty()
+                        ? new PublishedPort(port.protocol(), port.target(), port.published(), address)
+                        : port)
+                .toList();
+        return new TaskDescription(
+                task.id(),
+                task.name(),
+                task.serviceId(),
+                task.serviceName(),
+                task.nodeId(),
+                task.container(),
+                task.limits(),
+                ports,
+                task.networks(),
+                task.labels());
     }
 
     @Override

@@ -2,12 +2,14 @@ package org.skep.runtime.process;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.PublishedPort;
 
@@ -20,6 +22,16 @@ final class HostPortAllocator {
     private static final int MAX_ATTEMPTS = 100;
 
     private final Map<String, String> taskIdByPort = new HashMap<>();
+    private final Optional<String> address;
+
+    /** @param address the address on which tasks must listen; empty for all addresses */
+    HostPortAllocator(Optional<String> address) {
+        this.address = address;
+    }
+
+    Optional<String> address() {
+        return address;
+    }
 
     /**
      * Allocates the task's host ports. Chooses a free port for each entry without a published port, and checks that the
@@ -70,7 +82,7 @@ final class HostPortAllocator {
         throw SkepException.resource("NO_FREE_PORT", "there is no free port on this host", "", null);
     }
 
-    private static boolean isFree(PublishedPort port) {
+    private boolean isFree(PublishedPort port) {
         return tryBind(port.protocol(), port.published()) > 0;
     }
 
@@ -80,15 +92,16 @@ final class HostPortAllocator {
      * @param port 0 for any free port
      * @return the port that was bound, or -1 if the bind failed
      */
-    private static int tryBind(PublishedPort.Protocol protocol, int port) {
+    private int tryBind(PublishedPort.Protocol protocol, int port) {
+        InetSocketAddress local = new InetSocketAddress(address.orElse("0.0.0.0"), port);
         if (protocol == PublishedPort.Protocol.UDP) {
-            try (DatagramSocket socket = new DatagramSocket(port)) {
+            try (DatagramSocket socket = new DatagramSocket(local)) {
                 return socket.getLocalPort();
             } catch (IOException e) {
                 return -1;
             }
         }
-        try (ServerSocket socket = new ServerSocket(port)) {
+        try (ServerSocket socket = new ServerSocket(port, 0, local.getAddress())) {
             return socket.getLocalPort();
         } catch (IOException e) {
             return -1;
@@ -111,13 +124,14 @@ final class HostPortAllocator {
         return text.toString();
     }
 
-    static List<PublishedPort> parse(String text) {
+    List<PublishedPort> parse(String text) {
         return text.lines()
                 .map(line -> line.split(" "))
                 .map(words -> new PublishedPort(
                         PublishedPort.Protocol.valueOf(words[0]),
                         Integer.parseInt(words[1]),
-                        Integer.parseInt(words[2])))
+                        Integer.parseInt(words[2]),
+                        address.orElse("")))
                 .toList();
     }
 }

@@ -56,16 +56,36 @@ public final class ProcessRuntimeDriver implements RuntimeDriver {
 
     @Activate
     public ProcessRuntimeDriver(@Reference NodeConfig config) {
-        this(config.version(), config.stateDir().resolve("tasks"), Path.of("/sys/fs/cgroup"), LOG_SIZE);
+        this(
+                config.version(),
+                config.stateDir().resolve("tasks"),
+                Path.of("/sys/fs/cgroup"),
+                LOG_SIZE,
+                config.publishAddress());
     }
 
     ProcessRuntimeDriver(String version, Path tasksDirectory, Path cgroupRoot, ProcessSpec.LogSize logSize) {
+        this(version, tasksDirectory, cgroupRoot, logSize, Optional.empty());
+    }
+
+    private ProcessRuntimeDriver(
+            String version,
+            Path tasksDirectory,
+            Path cgroupRoot,
+            ProcessSpec.LogSize logSize,
+            Optional<String> publishAddress) {
         this.version = version;
         this.tasksDirectory = tasksDirectory;
         this.supervisor = new SupervisorScripts(tasksDirectory);
         this.timer = Threads.scheduler("process-timer");
         this.context = new DriverContext(
-                supervisor, watcher, timer, new HostPortAllocator(), new Cgroups(cgroupRoot), logSize, tasks::remove);
+                supervisor,
+                watcher,
+                timer,
+                new HostPortAllocator(publishAddress),
+                new Cgroups(cgroupRoot),
+                logSize,
+                tasks::remove);
     }
 
     @Override

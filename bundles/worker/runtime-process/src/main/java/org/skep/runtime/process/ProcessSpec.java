@@ -33,14 +33,18 @@ import org.skep.api.runtime.TaskMount;
  * absolute path of the link. Secrets and configs are linked too; {@code SKEP_FILE_RUN_SECRETS_DB} holds the host path
  * of {@code /run/secrets/db}.
  * <li>{@code SKEP_PORT_8080} holds the host port for target port 8080 ({@code SKEP_PORT_53_UDP} for UDP), and
- * {@code PORT} holds the first host port. The task must listen on those ports.
+ * {@code PORT} holds the first host port. The task must listen on those ports, at {@code SKEP_PUBLISH_ADDR} if
+ * that variable is set.
  * <li>{@code SKEP_TASK_ID}, {@code SKEP_TASK_NAME} and {@code SKEP_SERVICE_NAME} identify the task. Only {@code PATH}
- * and {@code LANG} are inherited from the daemon. The service's variables override all of these variables.
+ * and {@link #INHERITED_VARIABLES} are inherited from the daemon. The service's variables override all of these variables.
  * </ul>
  */
 final class ProcessSpec {
 
     private static final String DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+    /** skep-sandbox finds all processes of a node by the second variable. */
+    private static final List<String> INHERITED_VARIABLES = List.of("LANG", "SKEP_SANDBOX_NODE");
 
     private final TaskDescription task;
     private final TaskDirectory directory;
@@ -76,12 +80,13 @@ final class ProcessSpec {
     }
 
     /** Writes the {@code spec} file for the supervisor. */
-    void write(List<PublishedPort> ports, Optional<Path> cgroup, LogSize logSize) throws IOException {
+    void write(List<PublishedPort> ports, Optional<String> publishAddress, Optional<Path> cgroup, LogSize logSize)
+            throws IOException {
         ContainerConfig container = task.container();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         container.program().forEach(word -> put(out, "arg", word));
         container.args().forEach(word -> put(out, "arg", word));
-        environment(ports).forEach((name, value) -> {
+        environment(ports, publishAddress).forEach((name, value) -> {
             // The spec file is on a disk, so task.pl reads a secret from the tmpfs.
             String secretFile = task.labels().get(ContainerLabels.SECRET_VARIABLE + name);
             put(out, secretFile == null ? "env" : "envfile", name + "=" + (secretFile == null ? value : secretFile));
@@ -111,10 +116,13 @@ final class ProcessSpec {
     /** The log rotation limits. */
     record LogSize(long bytesPerFile, int files) {}
 
-    private Map<String, String> environment(List<PublishedPort> ports) {
+    private Map<String, String> environment(List<PublishedPort> ports, Optional<String> publishAddress) {
         Map<String, String> environment = new LinkedHashMap<>();
         environment.put("PATH", System.getenv().getOrDefault("PATH", DEFAULT_PATH));
-        Optional.ofNullable(System.getenv("LANG")).ifPresent(lang -> environment.put("LANG", lang));
+        for (String name : INHERITED_VARIABLES) {
+            Optional.ofNullable(System.getenv(name)).ifPresent(value -> environment.put(name, value));
+        }
+        publishAddress.ifPresent(address -> environment.put("SKEP_PUBLISH_ADDR", address));
         environment.put("SKEP_TASK_ID", task.id());
         environment.put("SKEP_TASK_NAME", task.name());
         environment.put("SKEP_SERVICE_NAME", task.serviceName());

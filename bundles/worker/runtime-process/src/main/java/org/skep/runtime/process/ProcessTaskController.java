@@ -103,7 +103,11 @@ final class ProcessTaskController implements TaskController {
         try {
             directory.ports(HostPortAllocator.format(ports));
             new ProcessSpec(task, directory)
-                    .write(ports, context.cgroups().create(task.id(), Cgroups.Limits.of(task)), context.logSize());
+                    .write(
+                            ports,
+                            context.ports().address(),
+                            context.cgroups().create(task.id(), Cgroups.Limits.of(task)),
+                            context.logSize());
             context.supervisor().start(directory);
         } catch (IOException e) {
             context.ports().release(task.id());
@@ -393,7 +397,7 @@ final class ProcessTaskController implements TaskController {
 
     private List<PublishedPort> ports() {
         try {
-            return directory.ports().map(HostPortAllocator::parse).orElse(List.of());
+            return directory.ports().map(context.ports()::parse).orElse(List.of());
         } catch (IOException e) {
             throw ioFailure(e);
         }
