@@ -11,7 +11,8 @@
   <name>Skep: integration tests</name>
 
   <properties>
-    <skep.itests.forks>2</skep.itests.forks>
+    <!-- One JVM for each processor -->
+    <skep.itests.forks>1C</skep.itests.forks>
   </properties>
 
   <dependencies>
