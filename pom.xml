@@ -95,6 +95,9 @@
     <skipChecks>false</skipChecks>
     <spotless.check.skip>${skipChecks}</spotless.check.skip>
 
+    <!-- The Javadoc jars in share/sdk -->
+    <skipJavadoc>false</skipJavadoc>
+
     <!-- OSGi -->
     <felix.framework.version>7.0.5</felix.framework.version>
     <felix.scr.version>2.2.18</felix.scr.version>
@@ -1043,11 +1046,12 @@
 
   <profiles>
     <profile>
-      <!-- Builds the distribution as fast as possible: no tests are compiled, and there are no checks and no Debian package. -->
+      <!-- Builds the distribution as fast as possible: no tests are compiled, and there are no checks, no Javadoc and no Debian package. -->
       <id>quick</id>
       <properties>
         <skipTests>true</skipTests>
         <jdeb.skip>true</jdeb.skip>
+        <skipJavadoc>true</skipJavadoc>
         <skipChecks>true</skipChecks>
       </properties>
       <build>

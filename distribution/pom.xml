@@ -337,6 +337,14 @@
       <artifactId>org.skep.api</artifactId>
       <type>test-jar</type>
     </dependency>
+    <!-- Builds the jar for share/plugins first. The type keeps the example off the class path. -->
+    <dependency>
+      <groupId>org.example</groupId>
+      <artifactId>org.example.scratch</artifactId>
+      <version>1.0.0</version>
+      <type>pom</type>
+      <scope>provided</scope>
+    </dependency>
     <!-- For the compilation and the Javadoc in share/sdk -->
     <dependency>
       <groupId>org.osgi</groupId>
@@ -438,6 +446,7 @@
                 <argument>${project.version}</argument>
                 <argument>${project.build.outputTimestamp}</argument>
                 <argument>${java.home}</argument>
+                <argument>${skipJavadoc}</argument>
                 <classpath/>
               </arguments>
             </configuration>
@@ -572,6 +581,12 @@
                 <data>
                   <type>link</type>
                   <symlink>true</symlink>
+                  <linkName>/usr/bin/skep-sandbox</linkName>
+                  <linkTarget>/opt/skep/bin/skep-sandbox</linkTarget>
+                </data>
+                <data>
+                  <type>link</type>
+                  <symlink>true</symlink>
                   <linkName>/usr/sbin/skepd</linkName>
                   <linkTarget>/opt/skep/bin/skepd</linkTarget>
                 </data>
@@ -633,6 +648,9 @@
     <profile>
       <!-- For the script "release": adds the SBOM and the third-party notices to the distribution. -->
       <id>release</id>
+      <properties>
+        <skipJavadoc>false</skipJavadoc>
+      </properties>
       <!-- org.skep.grpc embeds these libraries as optional dependencies, which the SBOM would omit -->
       <dependencies>
         <dependency>

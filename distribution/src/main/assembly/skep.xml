@@ -75,6 +75,10 @@
       <source>../LICENSE</source>
     </file>
     <file>
+      <source>../examples/plugin/target/org.example.scratch-1.0.0.jar</source>
+      <outputDirectory>share/plugins</outputDirectory>
+    </file>
+    <file>
       <source>${project.build.directory}/commit</source>
       <outputDirectory>lib</outputDirectory>
     </file>

@@ -34,6 +34,7 @@ mv "%{buildroot}"/usr/share/zsh/vendor-completions "%{buildroot}"/usr/share/zsh/
 %dir /etc/skep
 %config(noreplace) /etc/skep/skep.conf
 /usr/bin/skep
+/usr/bin/skep-sandbox
 /usr/sbin/skepd
 /usr/lib/systemd/system/skepd.service
 /usr/share/bash-completion/completions/skep

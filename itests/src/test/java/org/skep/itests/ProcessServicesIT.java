@@ -248,10 +248,17 @@ class ProcessServicesIT {
                         "--publish",
                         "mode=host,target=8080,published=" + port,
                         "any",
-                        "java",
-                        Distribution.sources()
-                                .resolve("examples/hello/Hello.java")
-                                .toString())
+                        "perl",
+                        "-MIO::Socket::INET",
+                        "-e",
+                        """
+                        $server = IO::Socket::INET->new(LocalPort => $ENV{PORT}, Listen => 5, ReuseAddr => 1);
+                        while ($client = $server->accept) {
+                            while (<$client>) { last if /^\\r$/ }
+                            print $client "HTTP/1.0 200 OK\\r\\nContent-Length: 0\\r\\n\\r\\n";
+                            close $client;
+                        }
+                        """)
                 .expectSuccess();
 
         await("a response on port " + port)

@@ -1,0 +1,169 @@
+package org.skep.itests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.skep.api.testing.Requirement.CURL;
+import static org.skep.api.testing.Requirement.HAPROXY;
+import static org.skep.api.testing.Requirement.MOUNTS;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.skep.api.testing.FreePort;
+import org.skep.api.testing.Requires;
+
+/** Tests {@code skep-sandbox}. {@link QuickStartIT} covers the commands of the manual. */
+class SandboxIT {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final Sandbox sandbox;
+
+    SandboxIT() throws IOException {
+        sandbox = new Sandbox();
+    }
+
+    @AfterEach
+    void removeSandbox() {
+        sandbox.close();
+        sandbox.assertLeftNothing();
+    }
+
+    @Test
+    void killedNodeLosesItsTasksAndRemovalFindsTasksWithoutDaemon() throws IOException {
+        sandbox.run("skep-sandbox start --nodes 1").expectSuccess();
+        assertThat(sandbox.run("skep-sandbox start").expect(1).err()).contains("a sandbox already exists");
+        // One child leaves the task's session and its parent. The task itself clears its variables.
+        Path pids = sandbox.root().resolve("pids");
+        sandbox.onManager("""
+                echo secret | skep secret create password -
+                skep service create -d --name escape --secret password --restart-delay 0s x sh -c \\
+                    '(setsid sleep 1000 & echo $! >>%1$s); echo $$ >>%1$s; exec env -i sleep 1000'
+                """.formatted(pids));
+        List<String> first = awaitLines(pids, 2);
+        List<Path> memory = sandbox.memoryDirectories();
+        assertThat(memory).singleElement().satisfies(path -> assertThat(path)
+                .isNotEmptyDirectory());
+
+        sandbox.run("skep-sandbox kill node1").expectSuccess();
+
+        assertThat(first).noneMatch(SandboxIT::isRunning);
+        assertThat(sandbox.run("skep-sandbox ls").expectSuccess()).containsPattern("node1 +Stopped");
+        assertThat(sandbox.run("skep-sandbox ssh node1").expect(1).err()).contains("skep-sandbox restart node1");
+
+        sandbox.run("skep-sandbox restart node1").expectSuccess();
+        List<String> second = awaitLines(pids, 4).subList(2, 4);
+        String daemon =
+                Files.readString(sandbox.directory().resolve("node1/lock")).strip();
+        sandbox.run("kill -9 " + daemon).expectSuccess();
+        assertThat(second).allMatch(SandboxIT::isRunning);
+
+        sandbox.run("skep-sandbox rm").expectSuccess();
+
+        assertThat(second).noneMatch(SandboxIT::isRunning);
+        assertThat(memory.get(0)).doesNotExist();
+    }
+
+    @Test
+    void removalCleansUpAfterKilledStart() throws Exception {
+        Process start = new ProcessBuilder(sandbox.command("exec skep-sandbox start --nodes 2")).start();
+        await().atMost(TIMEOUT).until(() -> Files.exists(sandbox.directory().resolve("node2/lock")));
+        start.destroyForcibly().waitFor();
+        assertThat(sandbox.processes()).isNotEmpty();
+
+        assertThat(sandbox.run("skep-sandbox rm").expectSuccess()).startsWith("Removed the sandbox");
+
+        sandbox.assertLeftNothing();
+    }
+
+    @Test
+    void failedStartNamesTheCauseAndLeavesNothing() {
+        assertThat(sandbox.run("JAVA_HOME=/missing skep-sandbox start")
+                        .expect(1)
+                        .err())
+                .contains("node1 cannot start", "no Java found");
+
+        sandbox.assertLeftNothing();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"start, is not empty", "rm, is not a sandbox"})
+    void keepsDirectoryThatIsNoSandbox(String command, String error) throws IOException {
+        Path file = Files.writeString(
+                Files.createDirectory(sandbox.root().resolve("work")).resolve("notes"), "mine");
+
+        assertThat(sandbox.run("SKEP_SANDBOX_DIR=" + file.getParent() + " skep-sandbox " + command)
+                        .expect(1)
+                        .err())
+                .contains(error);
+
+        assertThat(file).hasContent("mine");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "start --nodes 10 | 2 | invalid --nodes '10'",
+                "start --runtime docker --nodes 3 | 2 | only one node",
+                "start --node 3 | 2 | unknown option: node",
+                "kill | 2 | requires the name of a node",
+                "ls | 1 | run 'skep-sandbox start'"
+            })
+    void rejectsInvalidCommands(String command, int status, String error) {
+        assertThat(sandbox.run("skep-sandbox " + command).expect(status).err()).contains(error);
+    }
+
+    @Test
+    @Requires(MOUNTS)
+    void removalKeepsTheDataOfMountedVolumes() throws IOException {
+        Path data = Files.writeString(
+                Files.createDirectory(sandbox.root().resolve("server")).resolve("rows"), "kept");
+        sandbox.run("skep-sandbox start --nodes 1").expectSuccess();
+        Path mount = Files.createDirectories(sandbox.directory().resolve("node1/mounts/shared"));
+
+        sandbox.run("unshare --mount sh -ec 'mount --bind %s %s; skep-sandbox rm'".formatted(data.getParent(), mount))
+                .expectSuccess();
+
+        assertThat(data).hasContent("kept");
+    }
+
+    @Test
+    @Requires({HAPROXY, CURL})
+    void eachNodeServesRoutesOnItsOwnAddress() {
+        int http = FreePort.next();
+        sandbox.run("skep-sandbox start --nodes 2").expectSuccess();
+        sandbox.onManager("""
+                skep plugin set ingress http-port=%d https-port=%d
+                skep --var PORT=%d -f examples/hello/hello.skep
+                skep service update --route-add hello.test:8080,tls=off hello
+                """.formatted(http, http + 1, FreePort.next()));
+
+        for (String node : List.of("node1", "node2")) {
+            String request = "curl -s --noproxy '*' -H 'Host: hello.test' http://" + sandbox.address(node) + ":" + http;
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(sandbox.run(request).out()).startsWith("Hello from"));
+            assertThat(sandbox.run("skep-sandbox ssh " + node + " info").expectSuccess())
+                    .doesNotContain("cannot listen");
+        }
+        sandbox.assertListensOnlyOnLoopback();
+    }
+
+    private static List<String> awaitLines(Path file, int count) {
+        return await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> Files.readAllLines(file), lines -> lines.size() == count);
+    }
+
+    /** A zombie has no command line. */
+    private static boolean isRunning(String pid) {
+        return !Sandbox.procFile(pid + "/cmdline").isEmpty();
+    }
+}
