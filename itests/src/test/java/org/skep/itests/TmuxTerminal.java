@@ -37,8 +37,12 @@ final class TmuxTerminal implements AutoCloseable {
 
     /** Waits until the screen contains all patterns, and returns the screen. A wrapped line appears as one line. */
     String awaitScreen(String... patterns) {
+        return awaitScreen(Duration.ofMinutes(1), patterns);
+    }
+
+    String awaitScreen(Duration timeout, String... patterns) {
         AtomicReference<String> screen = new AtomicReference<>();
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+        await().atMost(timeout).untilAsserted(() -> {
             screen.set(tmux(List.of("capture-pane", "-p", "-J")).replaceAll("(?m) +$", ""));
             for (String pattern : patterns) {
                 assertThat(screen.get()).containsPattern(pattern);

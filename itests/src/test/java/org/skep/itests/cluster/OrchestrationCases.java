@@ -350,8 +350,8 @@ abstract class OrchestrationCases extends SharedSwarmCases {
     @Test
     void quickstartDemoLeaksNoProcesses() {
         VirtualHost host = hosts.get(1);
-        Result result = host.run(Distribution.sources().resolve("quickstart").toString());
-        assertThat(result.expectSuccess()).contains("Hello from hello.", "5/5");
-        assertThat(host.run("pgrep", "-af", "skep-quickstart|Hello.java").out()).isEmpty();
+        Result result = host.run(Distribution.sources().resolve("quickstart").toString(), "--nodes", "1");
+        assertThat(result.expectSuccess()).contains("Hello from hello.", "stored in a scratch volume");
+        assertThat(host.run("pgrep", "-af", "skep-sandbox|hello.pl").out()).isEmpty();
     }
 }
