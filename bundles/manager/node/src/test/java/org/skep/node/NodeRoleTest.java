@@ -44,6 +44,18 @@ class NodeRoleTest extends LocalNodeFixture {
     }
 
     @Test
+    void demotedNodeLeavesBeforeItsCertificateIsRenewed() throws Exception {
+        join("manager");
+        keys.blockRenewals();
+        sendSessionUpdate(false);
+        eventually("renewal", () -> keys.calls().contains("renew false"));
+
+        node.leave(false);
+
+        assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+    }
+
+    @Test
     void followsLatestAssignedRole() throws Exception {
         join("worker");
         keys.blockRenewals();

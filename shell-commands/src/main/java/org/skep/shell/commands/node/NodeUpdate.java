@@ -17,6 +17,7 @@ import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.value.KeyValue;
 import org.skep.shell.commands.value.LabelConverter;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -49,6 +50,9 @@ public final class NodeUpdate implements ShellCommand {
     @Option(names = "--label-rm", paramLabel = "KEY", description = "Remove a node label if it exists")
     private List<String> labelsToRemove = List.of();
 
+    @Mixin
+    private RoleChange change = new RoleChange();
+
     private final Control control;
 
     @Activate
@@ -58,12 +62,22 @@ public final class NodeUpdate implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        if (role == NodeRoleArgument.WORKER && session.atPrompt()) {
-            Node self = control.nodes().get("self");
-            if (control.nodes().get(node).getId().equals(self.getId())) {
-                RoleChange.confirmOwnDemotion(control, self, session);
-            }
+        if (role == null) {
+            update();
+            return Outcome.text(node);
         }
+        Node self = control.nodes().get("self");
+        Node before = control.nodes().get(node);
+        boolean isSelf = before.getId().equals(self.getId());
+        if (role == NodeRoleArgument.WORKER && isSelf) {
+            RoleChange.confirmOwnDemotion(control, self, session);
+        }
+        update();
+        change.await(control, before, role, isSelf, session);
+        return Outcome.text(node);
+    }
+
+    private void update() {
         NodeEdits.update(control, node, spec -> {
             if (availability != null) {
                 spec.setAvailability(availability.toSpec());
@@ -74,6 +88,5 @@ public final class NodeUpdate implements ShellCommand {
             labelsToRemove.forEach(spec.getAnnotationsBuilder()::removeLabels);
             spec.getAnnotationsBuilder().putAllLabels(KeyValue.toMap(labelsToAdd));
         });
-        return Outcome.text(node);
     }
 }

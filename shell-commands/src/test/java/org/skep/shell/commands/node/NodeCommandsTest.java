@@ -201,15 +201,42 @@ class NodeCommandsTest {
     }
 
     @Test
-    void promotionOfANodeThatIsDownContinuesInTheBackground() {
+    void promotionOfANodeThatIsDownFails() {
         control.roleChangeBlocker = "is down";
         Node.Builder node = control.nodes.get(2).toBuilder();
         node.getStatusBuilder().setState(NodeStatus.State.DOWN);
         control.nodes.set(2, node.build());
 
         assertThat(CommandRunner.print(CommandRunner.run(new NodePromote(control), session, "host2")))
-                .isEqualTo(
-                        "Node host2 is not a manager yet; the node is down. The change continues in the background.");
+                .startsWith("Error: node host2 is down, and is not a manager yet");
+    }
+
+    /** Makes host2 a manager that never renews its certificate. */
+    private void givenSilentManager(NodeStatus.State state) {
+        Node.Builder node = Fakes.node(control.nodes.get(2).getId(), "host2", true).toBuilder();
+        node.getCertificateBuilder().setRole(NodeRole.NODE_ROLE_MANAGER);
+        node.getStatusBuilder().setState(state);
+        control.nodes.set(2, node.build());
+    }
+
+    @Test
+    void demotionWaitsForTheNodeItself() {
+        givenSilentManager(NodeStatus.State.READY);
+
+        assertThat(CommandRunner.print(CommandRunner.run(new NodeDemote(control), session, "--timeout=1ms", "host2")))
+                .startsWith("Error: node host2 is not a worker after 1ms");
+        assertThatThrownBy(() ->
+                        CommandRunner.run(new NodeUpdate(control), session, "--role=worker", "--timeout=1ms", "host2"))
+                .hasMessageStartingWith("node host2 is not a worker after 1ms");
+    }
+
+    @Test
+    void demotionOfANodeThatIsDownSucceedsWithAWarning() {
+        givenSilentManager(NodeStatus.State.DOWN);
+
+        assertThat(CommandRunner.print(CommandRunner.run(new NodeDemote(control), session, "host2")))
+                .isEqualTo("Manager host2 demoted in the swarm.");
+        assertThat(session.stderr()).contains("warning: node host2 cannot be reached");
     }
 
     @Test
@@ -420,6 +447,6 @@ class NodeCommandsTest {
         control.nodes.set(2, node.build());
 
         assertThat(CommandRunner.print(CommandRunner.run(new NodePromote(control), session, "host2")))
-                .contains("yet; heartbeat failure; the node is waiting for the leader to promote it.");
+                .contains("yet; heartbeat failure; the node is waiting for the leader to promote it");
     }
 }

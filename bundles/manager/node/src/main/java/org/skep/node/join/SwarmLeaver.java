@@ -68,7 +68,10 @@ public record SwarmLeaver(
         long otherManagers = lifecycle.knownManagers().all().stream()
                 .filter(manager -> !manager.nodeId().equals(node.nodeId()))
                 .count();
-        if (!force && (lifecycle.locked() || lifecycle.isManager())) {
+        // A demoted node has a manager certificate until the renewal ends, but has no vote and no manager components.
+        boolean alreadyDemoted =
+                roleController.isAssignedWorkerRole() && !lifecycle.conditions().isManagerActive();
+        if (!force && (lifecycle.locked() || lifecycle.isManager() && !alreadyDemoted)) {
             throw QuorumImpact.forceRequired(services.consensus(), otherManagers);
         }
         boolean lastManager =

@@ -1,5 +1,6 @@
 package org.skep.control.server.node;
 
+import org.skep.protocol.NodeRoles;
 import java.util.Optional;
 import java.util.function.Function;
 import org.skep.protocol.Node;
@@ -28,7 +29,9 @@ record RoleChangeProgress(Function<String, Optional<String>> obstacles) {
             return Optional.of("is waiting to be removed from the Raft group");
         }
         if (!desiredManager) {
-            return Optional.empty();
+            return NodeRoles.isDemotionUnconfirmed(node)
+                    ? Optional.of("must still delete its manager state")
+                    : Optional.empty();
         }
         if (!manager) {
             return Optional.of("is waiting for the leader to promote it");
