@@ -66,9 +66,9 @@ final class RoleChangeWaiter {
             if (Thread.currentThread().isInterrupted() || e.code().equals(ErrorCodes.NOT_FOUND)) {
                 throw e;
             }
-            // A worker cannot read the state. Other errors are temporary, for example while the leader changes.
+            // A worker cannot read the state. Other errors are expected while the leader or this node's role changes,
+            // so only a timeout reports them.
             reason = e.getMessage();
-            printProgress();
             return isSelf && role == NodeRoleArgument.WORKER && e.code().equals(ErrorCodes.NOT_A_MANAGER);
         }
         if (node.getSpec().getDesiredRole() != role.role()) {

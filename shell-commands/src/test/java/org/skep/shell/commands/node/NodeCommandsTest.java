@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.Column;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.StillRunning;
@@ -237,6 +241,23 @@ class NodeCommandsTest {
         assertThat(CommandRunner.print(CommandRunner.run(new NodeDemote(control), session, "host2")))
                 .isEqualTo("Manager host2 demoted in the swarm.");
         assertThat(session.stderr()).contains("warning: node host2 cannot be reached");
+    }
+
+    @Test
+    void ownDemotionPrintsNoErrorsOfItsPolls() {
+        Node self = control.nodes.get(0);
+        Deque<String> errors = new ArrayDeque<>(List.of("PERMISSION_DENIED", ErrorCodes.NOT_A_MANAGER));
+        control.leader.on(ControlGrpc.getGetNodeMethod(), request -> {
+            if (desired(0) == NodeRole.NODE_ROLE_WORKER) {
+                throw SkepException.state(errors.remove(), "this call requires a manager", "");
+            }
+            return self;
+        });
+
+        assertThat(CommandRunner.print(CommandRunner.run(new NodeDemote(control), session, "self")))
+                .isEqualTo("Manager self demoted in the swarm.");
+        assertThat(errors).isEmpty();
+        assertThat(session.stderr()).doesNotContain("requires a manager");
     }
 
     @Test
