@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.ConfigWriters;
 import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.BackgroundProcess;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
@@ -88,19 +89,56 @@ class RolesIT {
         List<VirtualHost> others = swarm.followers();
 
         others.get(0).skep("node demote " + leader).expectSuccess();
+        assertThat(leader.skep("node ls").expect(1).err()).contains("not a swarm manager");
         SwarmFixture.eventually(
                 leader + " is a worker",
                 () -> swarm.leader(others) != leader
                         && SwarmFixture.managerStatus(others.get(0), leader).isEmpty()
                         && SwarmFixture.status(others.get(0), leader).equals("Ready"));
-        // The demoted node applies the change shortly after the others, and responds as a manager until then.
-        SwarmFixture.eventually(
-                leader + " has become a worker",
-                () -> leader.skep("node ls").err().contains("not a swarm manager"));
 
         others.get(0).skep("node promote " + leader).expectSuccess();
         swarm.awaitHealthy();
         SwarmFixture.awaitSameState(swarm.managers());
+    }
+
+    @Test
+    void nodeCanLeaveAsSoonAsItsDemotionReturns() {
+        assertLeavesAfter(swarm.followers().get(0), "node demote %s", swarm.leader());
+        assertLeavesAfter(swarm.followers().get(0), "node update --role worker %s", swarm.leader());
+        VirtualHost follower = swarm.followers().get(0);
+        assertLeavesAfter(follower, "node demote self", follower);
+    }
+
+    private static void assertLeavesAfter(VirtualHost via, String command, VirtualHost node) {
+        VirtualHost other = swarm.managers().stream()
+                .filter(host -> host != node)
+                .findFirst()
+                .orElseThrow();
+        Result demoted = via.skep(command.formatted(node));
+        demoted.expectSuccess();
+        node.skep("swarm leave").expectSuccess();
+        assertThat(demoted.err()).doesNotContain("requires a manager");
+
+        other.skep("node rm --force " + node).expectSuccess();
+        SwarmFixture.join(node, other, "manager");
+        swarm.awaitHealthy();
+    }
+
+    @Test
+    void failedPromotionReportsTheCauseOfTheNode() {
+        VirtualHost node = hosts.get(4);
+        String listen = "$s = IO::Socket::INET->new(LocalPort => 2377, Listen => 1, ReuseAddr => 1) or die; <STDIN>";
+        try (BackgroundProcess listener =
+                BackgroundProcess.start(node.command(List.of("perl", "-MIO::Socket::INET", "-e", listen)))) {
+            SwarmFixture.eventually(
+                    "the port is in use", () -> node.run("ss", "-ltn").out().contains(":2377 "));
+
+            assertThat(swarm.anyManager().skep("node promote host4").expect(1).err())
+                    .contains("cannot promote node host4: port 2377 is in use", "node demote host4");
+            assertThat(swarm.skep("swarm status")).containsPattern("host4: .*port 2377 is in use");
+        }
+        swarm.skep("node update --role manager host4");
+        assertThat(SwarmFixture.managerStatus(swarm.anyManager(), node)).isEqualTo("Reachable");
     }
 
     @Test
@@ -114,10 +152,14 @@ class RolesIT {
 
         assertRejected(leader, "node demote " + remaining, "2 are needed");
         assertRejected(leader, "node rm --force " + remaining, remaining.name());
+        Result demoted = leader.skep("node demote " + lost);
+        assertThat(demoted.expectSuccess()).contains("demoted in the swarm");
+        assertThat(demoted.err()).contains("warning: node " + lost + " cannot be reached");
 
         lost.powerOn();
         lost.skepd().start();
-        swarm.awaitHealthy();
+        SwarmFixture.eventually(
+                lost + " has become a worker", () -> lost.skep("info").out().contains("Is Manager: false"));
     }
 
     @Test

@@ -40,6 +40,7 @@ import org.skep.api.node.NodeAddresses;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.NodeCredentials;
 import org.skep.api.node.NodeFacts;
+import org.skep.api.node.RoleChangeError;
 import org.skep.api.node.SkepVersions;
 import org.skep.api.node.SwarmBundles;
 import org.skep.api.node.SwarmMembership;
@@ -179,6 +180,17 @@ public final class Agent implements Departure {
 
     void unsetAddresses(NodeAddresses addresses) {
         describer.unset(addresses);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void setRoleChangeError(RoleChangeError error) {
+        describer.set(error);
+        deferredLoop.execute(worker::updateDescription);
+    }
+
+    void unsetRoleChangeError(RoleChangeError error) {
+        describer.unset(error);
+        deferredLoop.execute(worker::updateDescription);
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)

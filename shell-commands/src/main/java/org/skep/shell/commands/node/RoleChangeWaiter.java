@@ -18,6 +18,10 @@ import org.skep.shell.commands.progress.WaitLoop;
 final class RoleChangeWaiter {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    /** A node retries every two seconds, so an error that lasts this long is not left over from an earlier attempt. */
+    private static final Duration ERROR_GRACE_PERIOD = Duration.ofSeconds(5);
+
     private static final String CONTINUES = "the change continues in the background; see \"swarm status\"";
 
     private final Control control;
@@ -31,6 +35,9 @@ final class RoleChangeWaiter {
     private String reason = "";
 
     private Optional<String> printedReason = Optional.empty();
+
+    /** The last {@link System#nanoTime} at which the node reported no error. */
+    private long errorFreeAt = System.nanoTime();
 
     /** @param before the node before the change was requested */
     RoleChangeWaiter(Control control, Node before, NodeRoleArgument role, boolean isSelf, Session session) {
@@ -77,8 +84,9 @@ final class RoleChangeWaiter {
         }
         if (role == NodeRoleArgument.WORKER && NodeRoles.isDemotionUnconfirmed(node) && cannotConfirm(node)) {
             session.err()
-                    .println("warning: node " + name + " cannot be reached. The node no longer counts toward the quorum,"
-                            + " and deletes its manager state when it reconnects.");
+                    .println(
+                            "warning: node " + name + " cannot be reached. The node no longer counts toward the quorum,"
+                                    + " and deletes its manager state when it reconnects.");
             return true;
         }
         if (!RoleChange.isInProgress(node)) {
@@ -93,7 +101,21 @@ final class RoleChangeWaiter {
                     "node " + name + " is down, and is not a manager yet" + explain(),
                     "start the node, or cancel the promotion with \"node demote " + name + "\"");
         }
+        checkError(node.getDescription().getRoleChangeError());
         return false;
+    }
+
+    private void checkError(String error) {
+        if (error.isEmpty()) {
+            errorFreeAt = System.nanoTime();
+        } else if (System.nanoTime() - errorFreeAt > ERROR_GRACE_PERIOD.toNanos()) {
+            boolean promotion = role == NodeRoleArgument.MANAGER;
+            throw SkepException.state(
+                    "ROLE_CHANGE_FAILED",
+                    "cannot " + (promotion ? "promote" : "demote") + " node " + name + ": " + error,
+                    "the node keeps trying: remove the cause and repeat this command"
+                            + (promotion ? ", or cancel the promotion with \"node demote " + name + "\"" : ""));
+        }
     }
 
     /** Raft detects a failed manager long before the node is marked as down. */

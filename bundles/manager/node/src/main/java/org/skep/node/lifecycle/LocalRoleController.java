@@ -33,6 +33,9 @@ public final class LocalRoleController implements NodeFacts {
 
         /** Renews the certificate for the node's current role. */
         void renew();
+
+        /** @param line the error that blocks the role change; empty once the error is gone */
+        void reportError(String line);
     }
 
     /** Runs a certificate renewal, and cancels it if the assigned role changes. */
@@ -208,17 +211,27 @@ public final class LocalRoleController implements NodeFacts {
                 // issuing a worker certificate.
                 current.renew();
             }
-            lastError = "";
+            setError(current, "");
         } catch (SkepException e) {
-            if (!e.line().equals(lastError)) {
-                lastError = e.line();
-                LOG.warn("This node cannot become a {}: {}", role(update.manager()), lastError);
+            if (setError(current, e.line())) {
+                LOG.warn("This node cannot become a {}: {}", role(update.manager()), e.line());
             }
             scheduleRetry();
         } catch (RuntimeException | Error e) {
             LOG.error("This node cannot become a {}", role(update.manager()), e);
+            setError(current, "an internal error occurred (see \"node logs\" for this node)");
             scheduleRetry();
         }
+    }
+
+    /** @return whether the error has changed */
+    private boolean setError(Transitions current, String line) {
+        if (line.equals(lastError)) {
+            return false;
+        }
+        lastError = line;
+        current.reportError(line);
+        return true;
     }
 
     private void changeRole(Transitions transitions, boolean manager) {

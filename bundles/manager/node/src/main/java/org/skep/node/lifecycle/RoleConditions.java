@@ -12,6 +12,7 @@ import org.skep.api.node.KnownManagers;
 import org.skep.api.node.ManagerStart;
 import org.skep.api.node.NodeAddresses;
 import org.skep.api.node.NodeFacts;
+import org.skep.api.node.RoleChangeError;
 import org.skep.api.node.Roles;
 import org.skep.api.node.SwarmMembership;
 
@@ -36,6 +37,7 @@ public final class RoleConditions {
     private volatile ServiceRegistration<Condition> managerCondition;
     private ServiceRegistration<Condition> workerCondition;
     private ServiceRegistration<Condition> leaderCondition;
+    private ServiceRegistration<RoleChangeError> errorRegistration;
     private Object currentLeadership;
 
     /** @param bootstrapMode supplies the Raft bootstrap mode, and is called again each time a manager component starts */
@@ -71,6 +73,14 @@ public final class RoleConditions {
     private ServiceRegistration<NodeAddresses> register(NodeAddresses nodeAddresses) {
         dataPathAddress = nodeAddresses.dataPath();
         return context.registerService(NodeAddresses.class, nodeAddresses, null);
+    }
+
+    /** @param line empty if no error blocks a role change */
+    public synchronized void setRoleChangeError(String line) {
+        errorRegistration = unregister(errorRegistration);
+        if (!line.isEmpty() && membershipRegistration != null) {
+            errorRegistration = context.registerService(RoleChangeError.class, new RoleChangeError(line), null);
+        }
     }
 
     public synchronized void activateManager() {
@@ -123,6 +133,7 @@ public final class RoleConditions {
 
     public synchronized void unregisterAll() {
         deactivateRoles();
+        errorRegistration = unregister(errorRegistration);
         membershipRegistration = unregister(membershipRegistration);
         addressesRegistration = unregister(addressesRegistration);
         sessionListenerRegistration = unregister(sessionListenerRegistration);

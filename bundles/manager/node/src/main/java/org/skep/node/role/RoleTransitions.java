@@ -85,6 +85,11 @@ public final class RoleTransitions implements LocalRoleController.Transitions {
         runLocked(() -> lifecycle.keys().renewSoon());
     }
 
+    @Override
+    public void reportError(String line) {
+        lifecycle.conditions().setRoleChangeError(line);
+    }
+
     /** Runs the step under the membership lock, and only if the node is still a member. */
     private void runLocked(Runnable step) {
         lifecycle.membershipLock().lock();

@@ -22,6 +22,7 @@ import org.skep.api.network.SwarmNetworks.JoinedContainer;
 import org.skep.api.node.NodeAddresses;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.NodeCredentials;
+import org.skep.api.node.RoleChangeError;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.RuntimeInfo;
 import org.skep.api.runtime.RuntimeVolumes;
@@ -59,6 +60,7 @@ public final class NodeDescriber {
     private final DiskUsage disk;
     private final RuntimeHealth health = new RuntimeHealth(RuntimeHealth::measureFreeBytes);
     private final AtomicReference<NodeCredentials> credentials = new AtomicReference<>();
+    private final AtomicReference<RoleChangeError> roleChangeError = new AtomicReference<>();
     private final String bootId = BootId.read();
     private final TlsInfoCache tls = new TlsInfoCache();
     private final HostNetworkingDescriber networking = new HostNetworkingDescriber();
@@ -119,6 +121,14 @@ public final class NodeDescriber {
         networking.unset(value);
     }
 
+    public void set(RoleChangeError value) {
+        roleChangeError.set(value);
+    }
+
+    public void unset(RoleChangeError value) {
+        roleChangeError.compareAndSet(value, null);
+    }
+
     /** May block during a request to the engine. */
     public synchronized NodeDescription describe() {
         Optional<NodeRuntime> runtime = drivers.runtime();
@@ -141,6 +151,9 @@ public final class NodeDescriber {
         addAll(engine, "Log", info.logDrivers());
         NodeDescription.Builder description = NodeDescription.newBuilder();
         tls.of(credentials.get()).ifPresent(description::setTlsInfo);
+        Optional.ofNullable(roleChangeError.get())
+                .map(RoleChangeError::line)
+                .ifPresent(description::setRoleChangeError);
         disk.percent().ifPresent(description::setDiskUsedPercent);
         runtime.ifPresent(present -> description.setProblem(
                 health.check(present.name(), !runtimeUnavailable, dataDirectories(), clock.instant())));

@@ -1,10 +1,10 @@
 package org.skep.control.server.node;
 
-import org.skep.protocol.NodeRoles;
 import java.util.Optional;
 import java.util.function.Function;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
+import org.skep.protocol.NodeRoles;
 import org.skep.store.Consensus;
 
 /**
@@ -17,9 +17,18 @@ record RoleChangeProgress(Function<String, Optional<String>> obstacles) {
     /** @param member the node's Raft membership; null if it is not a member */
     Node fill(Node node, Consensus.Member member) {
         return step(node, member)
-                .map(step -> obstacles.apply(node.getId()).orElse(step))
+                .map(step -> obstacles
+                        .apply(node.getId())
+                        .or(() -> reportedError(node))
+                        .orElse(step))
                 .map(message -> withMessage(node, message))
                 .orElse(node);
+    }
+
+    private static Optional<String> reportedError(Node node) {
+        return Optional.of(node.getDescription().getRoleChangeError())
+                .filter(error -> !error.isEmpty())
+                .map(error -> "cannot change its role: " + error);
     }
 
     private static Optional<String> step(Node node, Consensus.Member member) {
