@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
@@ -47,6 +48,7 @@ final class NodeDaemon implements Daemon {
     private final DaemonRestarter restarter;
     private final PrintStream out;
     private final PrintStream err;
+    private volatile Optional<String> shellAddress = Optional.empty();
     private volatile boolean shellReady;
     private volatile boolean failed;
 
@@ -117,11 +119,11 @@ final class NodeDaemon implements Daemon {
         }
     }
 
-    private void reportReady(OsgiRuntime framework) throws IOException, InterruptedException {
+    private void reportReady(OsgiRuntime framework) throws InterruptedException {
         for (Bundle bundle : framework.inactiveBundles()) {
             LOG.warn("Bundle {} is not active", bundle.getSymbolicName());
         }
-        Optional<String> address = await(LISTEN_TIMEOUT, this::listeningOn);
+        Optional<String> address = await(LISTEN_TIMEOUT, () -> shellAddress);
         if (address.isEmpty()) {
             fail("the shell did not start (see " + logFile() + "); inactive bundles: "
                     + framework.inactiveBundles().stream()
@@ -145,11 +147,9 @@ final class NodeDaemon implements Daemon {
         }
     }
 
-    private Optional<String> listeningOn() throws IOException {
-        return Files.exists(sshAddressFile())
-                ? Optional.of(displayAddress(
-                        config.sshAddress(), Files.readString(sshAddressFile()).strip()))
-                : Optional.empty();
+    @Override
+    public void onShellStarted(String address) {
+        shellAddress = Optional.of(displayAddress(config.sshAddress(), address));
     }
 
     /**
@@ -166,16 +166,12 @@ final class NodeDaemon implements Daemon {
         return host + local.substring(local.lastIndexOf(':'));
     }
 
-    private interface Probe<T> {
-        Optional<T> poll() throws IOException;
-    }
-
-    private static <T> Optional<T> await(Duration timeout, Probe<T> probe) throws IOException, InterruptedException {
+    private static <T> Optional<T> await(Duration timeout, Supplier<Optional<T>> probe) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        Optional<T> result = probe.poll();
+        Optional<T> result = probe.get();
         while (result.isEmpty() && System.nanoTime() < deadline) {
             TimeUnit.MILLISECONDS.sleep(20);
-            result = probe.poll();
+            result = probe.get();
         }
         return result;
     }

@@ -58,8 +58,14 @@ final class StateDirectory implements AutoCloseable {
             throw StartException.failed(
                     "the state directory " + path + " is in use by another skepd, process " + pid, null);
         }
-        channel.truncate(0);
-        channel.write(ByteBuffer.wrap((ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII)), 0);
+        writePid(channel);
+    }
+
+    /** Overwrites the file in place, because a full disk would not return the block that a truncation frees. */
+    private static void writePid(FileChannel channel) throws IOException {
+        byte[] line = (ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII);
+        channel.write(ByteBuffer.wrap(line), 0);
+        channel.truncate(line.length);
     }
 
     Path path() {

@@ -9,4 +9,12 @@ public interface Daemon {
      * @param line the problem and its remedy; printed on standard error and logged
      */
     void fail(String line);
+
+    /**
+     * Reports that the shell accepts connections, which completes the daemon's start. Only Skep's own shell calls this
+     * method.
+     *
+     * @param address the SSH address for clients on this host, as {@code HOST:PORT}
+     */
+    default void onShellStarted(String address) {}
 }

@@ -86,7 +86,9 @@ public final class SshServerComponent {
         server.setCommandFactory((channel, line) -> commandFactory.apply(Optional.of(line)));
         try {
             server.start();
-            addressFileWritten = writeAddressFile(address, daemon);
+            String localAddress = localAddress(address);
+            addressFileWritten = writeAddressFile(localAddress);
+            daemon.onShellStarted(localAddress);
             LOG.info("the shell listens on {}:{}", address.getHostString(), server.getPort());
         } catch (RuntimeException e) {
             LOG.error("cannot start the SSH server", e);
@@ -98,23 +100,26 @@ public final class SshServerComponent {
         }
     }
 
-    /**
-     * Writes the server's address to a file for the local {@code skep} client.
-     *
-     * @return whether the file was written
-     */
-    private boolean writeAddressFile(InetSocketAddress address, Daemon daemon) {
+    private String localAddress(InetSocketAddress address) {
         String host = address.getHostString();
         if (address.getAddress() != null && address.getAddress().isAnyLocalAddress()) {
             host = "127.0.0.1";
         }
-        String text = (host.contains(":") ? "[" + host + "]" : host) + ":" + server.getPort() + "\n";
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + server.getPort();
+    }
+
+    /**
+     * Writes the server's address to a file for local clients. The file is optional, because {@code skep} normally uses
+     * the Unix socket.
+     *
+     * @return whether the file was written
+     */
+    private boolean writeAddressFile(String address) {
         try {
-            DurableFile.write(addressFile, text.getBytes(StandardCharsets.UTF_8));
+            DurableFile.write(addressFile, (address + "\n").getBytes(StandardCharsets.UTF_8));
             return true;
         } catch (IOException e) {
-            LOG.debug("cannot write {}", addressFile, e);
-            daemon.fail("cannot write " + addressFile + ": " + IoReasons.of(e));
+            LOG.warn("cannot write {}, so the file is missing until the next start: {}", addressFile, IoReasons.of(e));
             return false;
         }
     }

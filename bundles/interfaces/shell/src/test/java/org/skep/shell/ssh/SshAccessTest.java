@@ -184,7 +184,7 @@ class SshAccessTest extends SshServerSetup {
     }
 
     @Test
-    void reportsUnwritableAddressFile() throws Exception {
+    void startsWithoutTheAddressFile() throws Exception {
         server.close();
         Files.createDirectories(state.resolve("ssh/address/in-the-way"));
         server = new SshServerComponent(
@@ -193,10 +193,6 @@ class SshAccessTest extends SshServerSetup {
                 new Shell(commands, audit, new ResponseBudget(), name -> StackScope.ALL),
                 new NodeUsers(users),
                 audit);
-        assertThat(failures)
-                .singleElement()
-                .asString()
-                .startsWith("cannot write " + state.resolve("ssh/address") + ": ")
-                .doesNotContain("--ssh-addr");
+        assertThat(failures).isEmpty();
     }
 }

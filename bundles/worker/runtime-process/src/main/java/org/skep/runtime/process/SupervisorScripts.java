@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -46,7 +47,12 @@ final class SupervisorScripts {
 
     private void install(String script) throws IOException {
         try (InputStream source = SupervisorScripts.class.getResourceAsStream(script)) {
-            DurableFile.writeWithoutSync(scriptDirectory.resolve(script), source.readAllBytes());
+            byte[] content = source.readAllBytes();
+            Path file = scriptDirectory.resolve(script);
+            // On a full disk, the driver must still start, so that it can stop the tasks.
+            if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
+                DurableFile.writeWithoutSync(file, content);
+            }
         }
     }
 
