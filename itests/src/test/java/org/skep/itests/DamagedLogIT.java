@@ -57,7 +57,12 @@ class DamagedLogIT {
 
     private static byte[] corruptByte(Path file, int offsetFromEnd) throws IOException {
         byte[] content = Files.readAllBytes(file);
-        content[content.length - offsetFromEnd] ^= 1;
+        int end = content.length;
+        // The reserved space follows the entries.
+        while (content[end - 1] == 0) {
+            end--;
+        }
+        content[end - offsetFromEnd] ^= 1;
         Files.write(file, content);
         return content;
     }

@@ -13,4 +13,11 @@ public interface Proposer {
      *     unknown.
      */
     CompletionStage<Long> propose(byte[] entry);
+
+    /**
+     * Allocates disk space for this many bytes of entries, if no other manager can take over from a full disk.
+     *
+     * @throws org.skep.api.SkepException {@code LOG_UNWRITABLE}; the space that was already allocated stays usable
+     */
+    default void reserve(long bytes) {}
 }

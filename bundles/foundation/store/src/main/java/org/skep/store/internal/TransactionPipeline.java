@@ -3,6 +3,7 @@ package org.skep.store.internal;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -157,23 +158,39 @@ final class TransactionPipeline {
         return Optional.ofNullable(inFlight.peekLast());
     }
 
+    /** @throws SkepException if the log has no space for the transaction; the pipeline is then unchanged */
     Proposal add(PendingTransaction transaction, Timestamp time) {
-        sequence++;
-        lastVersion = transaction.index();
-        speculativeTables = transaction.tables();
-        Proposal proposal = new Proposal(sequence, transaction, inFlight.peekLast());
+        Proposal proposal = new Proposal(sequence + 1, transaction, inFlight.peekLast());
         TransactionEntry.Builder entry = TransactionEntry.newBuilder()
                 .setProposer(id)
-                .setSequence(sequence)
+                .setSequence(proposal.sequence)
                 .setTime(time)
                 .addAllChanges(proposal.changes);
-        if (sequence == 1) {
+        if (proposal.sequence == 1) {
             entry.setBase(base);
         }
+        byte[] encoded = entry.build().toByteArray();
+        reserveSpace(proposal, encoded.length);
+        sequence = proposal.sequence;
+        lastVersion = transaction.index();
+        speculativeTables = transaction.tables();
         inFlight.addLast(proposal);
         unconfirmed.put(sequence, proposal);
-        proposer.propose(entry.build().toByteArray()).whenComplete((index, failure) -> confirm(proposal, failure));
+        proposer.propose(encoded).whenComplete((index, failure) -> confirm(proposal, failure));
         return proposal;
+    }
+
+    private void reserveSpace(Proposal proposal, int bytes) {
+        try {
+            proposer.reserve(bytes + LogReserve.BYTES);
+        } catch (SkepException e) {
+            List<Change> changes = new ArrayList<>();
+            proposal.addChanges(speculativeTables, changes);
+            if (!LogReserve.isAvailableTo(changes)) {
+                throw e;
+            }
+            proposer.reserve(bytes);
+        }
     }
 
     private void confirm(Proposal proposal, Throwable failure) {

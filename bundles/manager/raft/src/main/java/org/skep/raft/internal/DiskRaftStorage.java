@@ -165,6 +165,19 @@ final class DiskRaftStorage implements RaftStorage {
         }
     }
 
+    /** Thread-safe. */
+    void reserve(long bytes) throws IOException {
+        log.reserve(bytes);
+    }
+
+    void releaseReserve() {
+        try {
+            log.releaseReserve();
+        } catch (IOException e) {
+            LOG.warn("Cannot free the reserved space of the Raft log", e);
+        }
+    }
+
     /** Evicts an applied entry from the cache. */
     void onApplied(long index) {
         unappliedEntries.remove(index);

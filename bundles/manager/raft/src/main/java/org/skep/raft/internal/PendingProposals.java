@@ -27,6 +27,12 @@ final class PendingProposals implements Proposer {
         return driver.submit((raft, request) -> append(raft, entry, request));
     }
 
+    /** Thread-safe. */
+    @Override
+    public void reserve(long bytes) {
+        driver.reserve(bytes);
+    }
+
     private void append(Raft raft, byte[] entry, RaftRequest<Long> request) {
         OptionalLong index = raft.isLeader() && request.begin() ? raft.propose(entry) : OptionalLong.empty();
         if (index.isPresent()) {

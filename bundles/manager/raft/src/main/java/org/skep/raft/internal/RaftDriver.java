@@ -161,6 +161,18 @@ final class RaftDriver {
         return proposals;
     }
 
+    /** See {@link org.skep.store.Proposer#reserve}. With other voters, a leader whose disk is full steps down instead. */
+    void reserve(long bytes) {
+        RaftStatus current = status;
+        if (current.isLeader() && current.configuration().voters().size() == 1 && !rejectingRequests) {
+            try {
+                log.reserve(bytes);
+            } catch (IOException e) {
+                throw listener.onWriteFailed(e);
+            }
+        }
+    }
+
     void receive(String from, RaftMessage message) {
         offer(new Input(/* fromPeer= */ true, () -> raft.receive(from, message)));
     }
@@ -453,6 +465,10 @@ final class RaftDriver {
         }
         if (current.isLeader() && !before.isLeader()) {
             network.sendHeartbeat();
+        }
+        if (before.configuration().voters().size() == 1
+                && current.configuration().voters().size() > 1) {
+            log.releaseReserve();
         }
         boolean statusUnchanged = before.leader().equals(current.leader())
                 && before.term() == current.term()

@@ -326,7 +326,7 @@ final class RaftMember implements Consensus {
             return SkepException.resource(
                     "LOG_UNWRITABLE",
                     "the log in " + directory + " cannot be written: " + reason(cause),
-                    "free some disk space and try again",
+                    "run \"doctor\" to find what fills the disk, free some space, and try again",
                     cause);
         }
 

@@ -34,6 +34,9 @@ public final class EntryLog implements Closeable {
     /** Set if the newest segment's file may have been replaced. */
     private boolean needsReopen;
 
+    /** The preallocated space of the newest segment, or less. Lets {@link #reserve} return without waiting for a sync. */
+    private volatile long spareBytes;
+
     private volatile boolean complete;
     private HighWaterMark highWaterMark;
 
@@ -85,7 +88,7 @@ public final class EntryLog implements Closeable {
             log.vote.migrateToSeparateBlocks();
             SnapshotDraft.discard(directory);
             if (!log.segments.isEmpty()) {
-                log.newestSegment().trim();
+                log.newestSegment().recover();
             }
             return log;
         } catch (IOException e) {
@@ -276,11 +279,36 @@ public final class EntryLog implements Closeable {
         }
         try {
             segment.append(encrypted);
+            spareBytes = segment.spareBytes();
         } catch (IOException e) {
+            spareBytes = 0;
             // The page cache cannot be trusted after a failed sync, so continue in a new segment.
             needsNewSegment = true;
             trimAfterFailure(e);
             throw e;
+        }
+    }
+
+    /**
+     * Allocates disk space for this many further bytes of entries. The space is part of the newest segment, because a
+     * task that fills the disk would take the space of a separate file as soon as that file is deleted. Unused space
+     * survives a restart.
+     */
+    public void reserve(long bytes) throws IOException {
+        if (spareBytes < bytes) {
+            synchronized (this) {
+                LogSegment segment = writableSegment();
+                segment.reserve(bytes);
+                spareBytes = segment.spareBytes();
+            }
+        }
+    }
+
+    /** Frees the unused space from {@link #reserve}. */
+    public synchronized void releaseReserve() throws IOException {
+        spareBytes = 0;
+        if (!segments.isEmpty()) {
+            newestSegment().releaseReserve();
         }
     }
 
@@ -350,6 +378,8 @@ public final class EntryLog implements Closeable {
         draft.publish();
         snapshotIndex = draft.index();
         snapshotLastRecord = draft.lastRecord();
+        long reserved = segments.isEmpty() ? 0 : newestSegment().reservedBytes();
+        spareBytes = 0;
         if (!needsNewSegment
                 && !segments.isEmpty()
                 && newestSegment().nextIndex() > newestSegment().firstIndex()) {
@@ -361,6 +391,7 @@ public final class EntryLog implements Closeable {
             old.close();
             DurableFile.delete(old.file());
         }
+        reserve(reserved);
         return true;
     }
 

@@ -44,6 +44,8 @@ final class LogSegment implements Closeable {
     private long end;
     /** The offset after the preallocated zeros. */
     private long preallocatedEnd;
+    /** Whether the preallocated zeros stay in the file when it is closed. */
+    private boolean hasReserve;
     /** A truncation was started and may not have reached the disk. */
     private boolean trimPending;
 
@@ -221,8 +223,7 @@ final class LogSegment implements Closeable {
         if (frameEnd > fileSize) {
             return true;
         }
-        long trailing = fileSize - frameEnd;
-        return trailing <= PREALLOCATE_BYTES && isZero(read(frameEnd, (int) trailing)) && hasEmptySector(end, frameEnd);
+        return isZero(frameEnd, fileSize) && hasEmptySector(end, frameEnd);
     }
 
     /** Returns whether any sector contains only zeros within this range. */
@@ -230,7 +231,7 @@ final class LogSegment implements Closeable {
         long start = from;
         while (start < to) {
             long stop = Math.min(to, (start / SECTOR_BYTES + 1) * SECTOR_BYTES);
-            if (isZero(read(start, (int) (stop - start)))) {
+            if (isZero(start, stop)) {
                 return true;
             }
             start = stop;
@@ -238,10 +239,12 @@ final class LogSegment implements Closeable {
         return false;
     }
 
-    private static boolean isZero(byte[] bytes) {
-        for (byte b : bytes) {
-            if (b != 0) {
-                return false;
+    private boolean isZero(long from, long to) throws IOException {
+        for (long start = from; start < to; start += PREALLOCATE_BYTES) {
+            for (byte b : read(start, (int) Math.min(PREALLOCATE_BYTES, to - start))) {
+                if (b != 0) {
+                    return false;
+                }
             }
         }
         return true;
@@ -273,6 +276,56 @@ final class LogSegment implements Closeable {
 
     boolean contains(long index) {
         return index >= firstIndex && index < nextIndex();
+    }
+
+    /** Returns how many bytes can be appended without free disk space. */
+    long spareBytes() {
+        return Math.max(0, preallocatedEnd - end);
+    }
+
+    /** Returns the unused part of the space that was requested with {@link #reserve}. */
+    long reservedBytes() {
+        return hasReserve ? Math.max(0, spareBytes() - PREALLOCATE_BYTES) : 0;
+    }
+
+    /** Preallocates at least this many bytes after the entries. A failure keeps the space that is already allocated. */
+    void reserve(long bytes) throws IOException {
+        hasReserve = true;
+        long missing = bytes - spareBytes();
+        if (missing <= 0) {
+            return;
+        }
+        try {
+            io.seek(end + spareBytes());
+            io.write(new byte[Math.toIntExact(missing + PREALLOCATE_BYTES)]);
+        } catch (IOException e) {
+            // A nearly full disk may have had enough space without the extra zeros.
+            if (io.length() - end < bytes) {
+                throw e;
+            }
+        } finally {
+            preallocatedEnd = io.length();
+        }
+    }
+
+    void releaseReserve() throws IOException {
+        if (hasReserve) {
+            hasReserve = false;
+            trim();
+        }
+    }
+
+    /** Removes a torn write, but keeps preallocated space, which a full disk would not return. */
+    void recover() throws IOException {
+        long fileSize = io.length();
+        if (fileSize > end && isZero(end, fileSize)) {
+            // After a crash of the daemon, the last frame may be only in the page cache.
+            io.getFD().sync();
+            preallocatedEnd = fileSize;
+            hasReserve = true;
+        } else {
+            trim();
+        }
     }
 
     /** Durably truncates the file after the last valid frame. */
@@ -351,7 +404,7 @@ final class LogSegment implements Closeable {
     @Override
     public void close() throws IOException {
         try (io) {
-            if (preallocatedEnd > end) {
+            if (preallocatedEnd > end && !hasReserve) {
                 preallocatedEnd = end;
                 io.setLength(end);
             }

@@ -114,9 +114,22 @@ class RaftMemberTest {
     }
 
     private static long size(Path directory) throws IOException {
+        long size = 0;
         try (var files = Files.list(directory)) {
-            return files.mapToLong(file -> file.toFile().length()).sum();
+            for (Path file : files.toList()) {
+                size += lengthWithoutReserve(Files.readAllBytes(file));
+            }
         }
+        return size;
+    }
+
+    /** The reserved space consists of zeros after the entries. */
+    private static int lengthWithoutReserve(byte[] file) {
+        int length = file.length;
+        while (length > 0 && file[length - 1] == 0) {
+            length--;
+        }
+        return length;
     }
 
     @Test
@@ -162,7 +175,7 @@ class RaftMemberTest {
         }
         Path log = state.resolve("raft/0000000000000001.log");
         byte[] bytes = Files.readAllBytes(log);
-        bytes[bytes.length / 2] ^= 1;
+        bytes[lengthWithoutReserve(bytes) / 2] ^= 1;
         Files.write(log, bytes);
         try (TestRaftManager manager = new TestRaftManager(state, 1000)) {
             assertThat(manager.failed.get(60, TimeUnit.SECONDS))
@@ -236,7 +249,16 @@ class RaftMemberTest {
             fill(filler);
             try (TestRaftManager manager = new TestRaftManager(state, 1000)) {
                 assertThat(manager.read("after")).isPresent();
-                assertThatExceptionOfType(SkepException.class).isThrownBy(() -> manager.write("early", 10_000));
+                manager.awaitLeadership();
+                // The write is larger than the space that the log has allocated beyond its reserve.
+                assertThatExceptionOfType(SkepException.class)
+                        .isThrownBy(() -> manager.write("early", 300_000))
+                        .satisfies(e -> assertThat(e.code()).isEqualTo("LOG_UNWRITABLE"));
+                manager.store.update(tx -> {
+                    tx.delete(Kind.CONFIG, "before");
+                    return null;
+                });
+                assertThat(manager.read("before")).isEmpty();
                 Files.delete(filler);
                 manager.awaitLeadership().write("late", 10_000);
             }

@@ -385,6 +385,30 @@ class EntryLogTest {
         }
     }
 
+    @Test
+    void reservedSpaceSurvivesRestartsAndSnapshots() throws Exception {
+        int reserve = 1 << 20;
+        try (EntryLog log = open()) {
+            append(log, 1);
+            log.reserve(reserve);
+        }
+        long size = Files.size(segment(0));
+        assertThat(size).isGreaterThan(reserve);
+        try (EntryLog log = open()) {
+            log.append(List.of(new LogRecord(1, false, filled(4000))));
+        }
+        assertThat(segment(0)).hasSize(size);
+        byte[] torn = Files.readAllBytes(segment(0));
+        Arrays.fill(torn, 1024, 1536, (byte) 0);
+        assertThat(lastOf(torn)).isEqualTo(1);
+
+        try (EntryLog log = open()) {
+            log.reserve(reserve);
+            snapshot(log, 1, "state");
+        }
+        assertThat(Files.size(segment(0))).isBetween((long) reserve, size);
+    }
+
     private long lastOf(byte[] file) throws IOException {
         Files.write(segment(0), file);
         try (EntryLog log = open()) {
