@@ -7,11 +7,40 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 
 /** Recursive operations on directories. */
 public final class DirectoryTree {
 
     private DirectoryTree() {}
+
+    /**
+     * Returns the total size of the files in a directory, without following symbolic links. Files that cannot be read
+     * are left out.
+     *
+     * @param timeout after this time, the size of the files found so far is returned
+     */
+    public static long size(Path root, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        long[] bytes = {0};
+        try {
+            Files.walkFileTree(root, new SimpleFileVisitor<>() {
+                @Override
+                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                    bytes[0] += attributes.size();
+                    return System.nanoTime() - deadline > 0 ? FileVisitResult.TERMINATE : FileVisitResult.CONTINUE;
+                }
+
+                @Override
+                public FileVisitResult visitFileFailed(Path file, IOException failure) {
+                    return FileVisitResult.CONTINUE;
+                }
+            });
+        } catch (IOException e) {
+            // A directory became unreadable, so the size is incomplete.
+        }
+        return bytes[0];
+    }
 
     /**
      * Deletes a directory recursively, without following symbolic links. Files that are already gone are ignored.

@@ -36,6 +36,16 @@ public interface RuntimeDriver {
     }
 
     /**
+     * Measures what uses the runtime's disks on this host, for {@code doctor}. Should return within five seconds, even
+     * if the result is then incomplete.
+     *
+     * @throws org.skep.api.SkepException if the engine is unavailable
+     */
+    default List<DiskConsumer> diskConsumers() {
+        return List.of();
+    }
+
+    /**
      * Creates the controller for a task, without starting anything. If a previous daemon run left the task running, the
      * controller must adopt it, so that {@code prepare} and {@code start} have nothing to do.
      *

@@ -2,9 +2,10 @@ package org.skep.agent.session;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -13,12 +14,16 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.check.Finding;
 import org.skep.api.check.HostCheck;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.runtime.DiskConsumer;
 import org.skep.api.runtime.NodeRuntime;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Checks that the runtime responds, and that its disks and the disk of the state directory have space. */
 @Component
 public final class RuntimeCheck implements HostCheck {
 
+    private static final Logger LOG = LoggerFactory.getLogger(RuntimeCheck.class);
     private static final int NEARLY_FULL_PERCENT = 85;
 
     private final Path stateDir;
@@ -58,23 +63,42 @@ public final class RuntimeCheck implements HostCheck {
             }
             directories.addAll(runtime.driver().dataDirectories());
         }
-        directories.stream().distinct().forEach(directory -> checkDisk(directory)
-                .ifPresent(findings::add));
+        Set<Object> disks = new HashSet<>();
+        directories.removeIf(directory -> !disks.add(DiskReport.disk(directory))
+                || !isFull(directory) && percentUsed(directory) < NEARLY_FULL_PERCENT);
+        if (!directories.isEmpty()) {
+            // A runtime that does not respond would only use up the time of the check.
+            DiskReport report = new DiskReport(stateDir, findings.isEmpty() ? runtimeConsumers() : List.of());
+            directories.forEach(directory -> findings.add(describeDisk(directory, report.fix(directory))));
+        }
         return findings;
     }
 
-    private static Optional<Finding> checkDisk(Path directory) {
-        String fix = "Free space, for example with \"docker system prune\", or enlarge the disk.";
-        if (RuntimeHealth.measureFreeBytes(directory) < RuntimeHealth.FULL_BYTES) {
-            return Optional.of(Finding.error(
-                    "the disk of " + directory + " is full", "Tasks and the daemon cannot write their data.", fix));
+    private List<DiskConsumer> runtimeConsumers() {
+        try {
+            return runtime.driver().diskConsumers();
+        } catch (RuntimeException e) {
+            LOG.warn("cannot measure the disk usage of the {} runtime: {}", runtime.name(), e.toString());
+            return List.of();
         }
-        int percent = DiskUsage.measure(directory.toFile()).orElse(0);
-        return Optional.of(Finding.warning(
-                        "the disk of " + directory + " is " + percent + "% full",
+    }
+
+    private static boolean isFull(Path directory) {
+        return RuntimeHealth.measureFreeBytes(directory) < RuntimeHealth.FULL_BYTES;
+    }
+
+    private static int percentUsed(Path directory) {
+        return DiskUsage.measure(directory.toFile()).orElse(0);
+    }
+
+    private static Finding describeDisk(Path directory, String fix) {
+        return isFull(directory)
+                ? Finding.error(
+                        "the disk of " + directory + " is full", "Tasks and the daemon cannot write their data.", fix)
+                : Finding.warning(
+                        "the disk of " + directory + " is " + percentUsed(directory) + "% full",
                         "Tasks and the daemon fail when the disk is full.",
-                        fix))
-                .filter(finding -> percent >= NEARLY_FULL_PERCENT);
+                        fix);
     }
 
     @Override

@@ -1,10 +1,12 @@
 package org.skep.runtime.docker;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Container;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.runtime.ContainerLabels;
+import org.skep.api.runtime.DiskConsumer;
 import org.skep.api.runtime.FileOwner;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.RegistryCredentials;
@@ -47,6 +50,7 @@ import org.skep.runtime.docker.client.EngineInfo;
 import org.skep.runtime.docker.container.ApiSocket;
 import org.skep.runtime.docker.container.ContainerEventMonitor;
 import org.skep.runtime.docker.container.DockerTaskController;
+import org.skep.runtime.docker.container.EngineDiskUsage;
 import org.skep.runtime.docker.container.EngineLogDefaults;
 import org.skep.runtime.docker.container.EngineVolumes;
 import org.skep.runtime.docker.container.LogSizeLimiter;
@@ -206,6 +210,31 @@ public final class DockerRuntime implements RuntimeDriver {
     }
 
     @Override
+    public List<DiskConsumer> diskConsumers() {
+        List<Path> directories = dataDirectories;
+        if (directories.isEmpty()) {
+            return List.of();
+        }
+        EngineDiskUsage usage = new EngineDiskUsage(directories.get(0), directories.get(directories.size() - 1));
+        List<DiskConsumer> consumers = new ArrayList<>(usage.logs(get("/containers/json?all=1")));
+        try {
+            consumers.addAll(usage.data(get("/system/df")));
+        } catch (SkepException | DockerException e) {
+            // The engine reads all files for this request, which can take minutes.
+            LOG.warn("Cannot measure the engine's images and volumes: {}", e.getMessage());
+        }
+        return consumers;
+    }
+
+    private JsonNode get(String path) {
+        return callWithTimeout(
+                inspectExecutor,
+                infoTimeout,
+                () -> engine.call(client -> engine.raw().get(path, Map.of())),
+                engine::unavailable);
+    }
+
+    @Override
     public Optional<RuntimeVolumes> volumes() {
         return Optional.of(new EngineVolumes(
                 engine, query -> callWithTimeout(inspectExecutor, infoTimeout, query, engine::unavailable)));
@@ -217,11 +246,7 @@ public final class DockerRuntime implements RuntimeDriver {
     }
 
     private EngineInfo engineInfo() {
-        return callWithTimeout(
-                inspectExecutor,
-                infoTimeout,
-                () -> new EngineInfo(engine.call(client -> engine.raw().get("/info", Map.of()))),
-                engine::unavailable);
+        return new EngineInfo(get("/info"));
     }
 
     @Override

@@ -5,6 +5,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +20,9 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
+import org.skep.api.file.DirectoryTree;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.runtime.DiskConsumer;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.RuntimeInfo;
 import org.skep.api.runtime.TaskController;
@@ -41,6 +46,7 @@ public final class ProcessRuntimeDriver implements RuntimeDriver {
     /** File events report normal exits. Polling is a fallback, mainly to detect supervisors that were killed. */
     private static final long POLL_INTERVAL_SECONDS = 10;
 
+    private static final Duration MEASURE_TIMEOUT = Duration.ofSeconds(3);
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
     private static final long KILL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -109,6 +115,28 @@ public final class ProcessRuntimeDriver implements RuntimeDriver {
         tasks.add(controller);
         schedulePoll();
         return controller;
+    }
+
+    @Override
+    public List<DiskConsumer> diskConsumers() {
+        List<DiskConsumer> consumers = new ArrayList<>();
+        try (DirectoryStream<Path> directories = Files.newDirectoryStream(tasksDirectory, Files::isDirectory)) {
+            List<Path> paths = new ArrayList<>();
+            directories.forEach(paths::add);
+            for (Path path : paths) {
+                TaskDirectory directory = new TaskDirectory(path);
+                String id = path.getFileName().toString();
+                long logBytes = directory.logs().stream()
+                        .mapToLong(log -> log.toFile().length())
+                        .sum();
+                long fileBytes = DirectoryTree.size(directory.work(), MEASURE_TIMEOUT.dividedBy(paths.size()));
+                consumers.add(new DiskConsumer(DiskConsumer.Kind.TASK_LOG, id, tasksDirectory, logBytes));
+                consumers.add(new DiskConsumer(DiskConsumer.Kind.TASK_FILES, id, tasksDirectory, fileBytes));
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot measure the tasks in {}: {}", tasksDirectory, e.toString());
+        }
+        return consumers;
     }
 
     @Override
