@@ -487,6 +487,21 @@ class AuthorizationTest extends AuthorizationTestBase {
     }
 
     @Test
+    void userChangeWarnsAboutAnOldNodeButNotAboutAJoiningNode() {
+        changeNode("a", node -> node.getDescriptionBuilder().clearFeatureLevel());
+        changeNode("b", node -> node.clearDescription());
+
+        UserChangeResult result = control.leader()
+                .call(leader -> leader.changeUser(UserChange.newBuilder()
+                        .setName("viewer")
+                        .setRemove(true)
+                        .build()));
+
+        assertThat(result.getWarningsList())
+                .containsExactly("node host-a has only local users: it does not run this version of Skep");
+    }
+
+    @Test
     void usersAreInBackupsButNotInTheClusterThatViewersSee() {
         control.leader()
                 .call(leader -> leader.changeUser(UserChange.newBuilder()

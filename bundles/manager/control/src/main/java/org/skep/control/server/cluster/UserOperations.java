@@ -168,6 +168,10 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
         List<String> warnings = new ArrayList<>();
         List<Node> reachable = new ArrayList<>();
         for (Node node : view.nodes().all()) {
+            if (!node.hasDescription()) {
+                // The node is still joining, and receives the users with its first assignments.
+                continue;
+            }
             if (node.getDescription().getFeatureLevel() < FeatureLevel.ACCESS_CONTROL) {
                 warnings.add("node " + Names.of(node) + " has only local users: it does not run this version of Skep");
             } else if (node.getStatus().getState() == NodeStatus.State.DOWN) {
