@@ -86,7 +86,7 @@ class ArchitectureIT {
             Map.entry("org.skep.orchestrator", Set.of("protocol", "api", "store")),
             Map.entry("org.skep.dispatcher", Set.of("protocol", "api", "store", "files", "rpc", "template")),
             Map.entry("org.skep.agent", Set.of("protocol", "api", "store.loop", "rpc", "template")),
-            Map.entry("org.skep.node", Set.of("protocol", "api", "store", "control", "pki")),
+            Map.entry("org.skep.node", Set.of("protocol", "api", "store", "control", "pki", "rpc")),
             Map.entry("org.skep.runtime.docker", Set.of("api", "http")),
             Map.entry("org.skep.runtime.process", Set.of("api")),
             Map.entry("org.skep.volume.local", Set.of("api")),

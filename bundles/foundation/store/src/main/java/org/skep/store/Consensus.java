@@ -5,11 +5,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.skep.store.generation.Generation;
 
 /** This manager's view of the Raft group. The service is registered while this node is a manager. Thread-safe. */
 public interface Consensus {
 
     Status status();
+
+    /** Returns the generation in this manager's log, or empty until Raft has opened its log and its port. */
+    default Optional<Generation> generation() {
+        return Optional.of(Generation.NONE);
+    }
 
     /**
      * Subscribes to status changes: {@code listener} is called whenever the leader, the term or the members change. The

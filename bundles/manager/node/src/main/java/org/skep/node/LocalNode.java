@@ -27,12 +27,16 @@ import org.skep.node.lifecycle.ManagerServices;
 import org.skep.node.lifecycle.NodeLifecycle;
 import org.skep.node.lifecycle.NodeTimeouts;
 import org.skep.node.role.RoleTransitions;
+import org.skep.node.split.ManagerStepDown;
+import org.skep.node.split.SplitMonitor;
 import org.skep.node.state.NodeState;
 import org.skep.node.state.StateFiles;
 import org.skep.pki.NodeKeys;
+import org.skep.rpc.Connections;
 import org.skep.store.Consensus;
 import org.skep.store.Proposer;
 import org.skep.store.Store;
+import org.skep.store.StoredLog;
 import org.skep.store.backup.Backup;
 
 /**
@@ -51,7 +55,20 @@ public final class LocalNode implements Swarm {
     private final SwarmLeaver leaver;
     private final NodeStatusReporter reporter;
 
+    private final SplitMonitor splitMonitor;
     private volatile NodeRuntime runtime;
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    volatile Connections connections;
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    volatile StoredLog storedLog;
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     volatile List<Departure> leaveHooks = List.of();
@@ -71,20 +88,29 @@ public final class LocalNode implements Swarm {
         this.timeouts = timeouts;
         NodeState state = new NodeState(new StateFiles(config.stateDir()));
         addressResolver = new AddressResolver(host);
-        roleController = new LocalRoleController(timeouts.retryDelay(), services::signal);
+        roleController = new LocalRoleController(timeouts.retryDelay(), this::onSessionUpdate);
         lifecycle = new NodeLifecycle(
                 context, state, keys, addressResolver, services, roleController, timeouts.addressPollInterval());
         joiner = new SwarmJoiner(
                 lifecycle, addressResolver, ports, services, roleController, config.hostname(), timeouts);
         leaver = new SwarmLeaver(context, lifecycle, services, roleController, timeouts);
         reporter = new NodeStatusReporter(config, lifecycle, roleController, services);
-        roleController.start(new RoleTransitions(lifecycle, addressResolver, ports));
+        ManagerStepDown stepDown = new ManagerStepDown(config, lifecycle, services, () -> connections, () -> storedLog);
+        splitMonitor = new SplitMonitor(config.hostname(), lifecycle, services, stepDown, () -> connections);
+        roleController.start(new RoleTransitions(lifecycle, addressResolver, ports, stepDown));
+        splitMonitor.start(context);
         lifecycle.resume();
+    }
+
+    private void onSessionUpdate() {
+        services.signal();
+        splitMonitor.recheck();
     }
 
     @Deactivate
     void close() throws InterruptedException {
         services.close();
+        splitMonitor.close();
         roleController.close();
         lifecycle.close();
     }

@@ -114,6 +114,9 @@ record NodeStatusReporter(
 
     private Health managerHealth(boolean hasLeader) {
         String error = roleController.roleChangeError();
+        if (error.isEmpty() && lifecycle.state().isSteppingDown()) {
+            error = "this manager has stepped down, and becomes a worker when it reaches the new managers";
+        }
         return hasLeader
                 ? new Health(State.ACTIVE, error)
                 : new Health(State.PENDING, error.isEmpty() ? "the swarm has no leader" : error);

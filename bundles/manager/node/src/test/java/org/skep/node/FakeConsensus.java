@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.skep.store.Consensus;
+import org.skep.store.generation.Generation;
 
 /** A Raft group whose members are controlled by the test. */
 public final class FakeConsensus implements Consensus {
@@ -22,6 +23,7 @@ public final class FakeConsensus implements Consensus {
     private CompletableFuture<Void> held;
     private RuntimeException failure;
     private String leader;
+    private volatile Optional<Generation> generation = Optional.of(Generation.NONE);
 
     public FakeConsensus(String self) {
         this.self = self;
@@ -36,6 +38,16 @@ public final class FakeConsensus implements Consensus {
     synchronized void leader(String nodeId) {
         leader = nodeId;
         notifyListeners();
+    }
+
+    /** @param next empty if Raft has not started */
+    void generation(Optional<Generation> next) {
+        generation = next;
+    }
+
+    @Override
+    public Optional<Generation> generation() {
+        return generation;
     }
 
     /** Delays membership changes until {@link #release}. */

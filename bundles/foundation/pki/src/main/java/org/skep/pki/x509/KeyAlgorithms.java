@@ -37,7 +37,7 @@ public final class KeyAlgorithms {
     }
 
     /** Returns the signature algorithm for this key. */
-    static String signatureAlgorithm(PublicKey key) throws InvalidKeyException {
+    public static String signatureAlgorithm(PublicKey key) throws InvalidKeyException {
         if (key instanceof RSAKey rsa) {
             int bits = rsa.getModulus().bitLength();
             if (bits < MIN_RSA_BITS || bits > MAX_RSA_BITS) {

@@ -108,7 +108,7 @@ final class AuthInterceptor implements ServerInterceptor {
         if (!isInSwarm(node)) {
             return Optional.of("the certificate belongs to another swarm");
         }
-        if (nodes.isRemoved(node)) {
+        if (access != AuthorizationPolicy.CURRENT_OR_REMOVED_NODE && nodes.isRemoved(node)) {
             return Optional.of("node " + node.nodeId() + " was removed from the swarm");
         }
         if (access == AuthorizationPolicy.MANAGER && (!node.manager() || nodes.isDemoted(node))) {

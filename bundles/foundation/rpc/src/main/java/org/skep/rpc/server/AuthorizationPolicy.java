@@ -8,6 +8,7 @@ import org.skep.protocol.LogBrokerGrpc;
 import org.skep.protocol.NodeCAGrpc;
 import org.skep.protocol.ResourceAllocatorGrpc;
 import org.skep.protocol.file.FilesGrpc;
+import org.skep.protocol.generation.GenerationsGrpc;
 import org.skep.protocol.image.ImageStoreGrpc;
 import org.skep.protocol.life.LifeGrpc;
 import org.skep.protocol.pulse.PulseGrpc;
@@ -17,6 +18,8 @@ import org.skep.protocol.reach.ReachGrpc;
 enum AuthorizationPolicy {
     /** Any client, including those without a certificate. */
     ANYONE,
+    /** Every node that has a certificate of this swarm, even if the node was removed. */
+    CURRENT_OR_REMOVED_NODE,
     /** Every node of this swarm. */
     NODE,
     /** Managers of this swarm. */
@@ -35,7 +38,8 @@ enum AuthorizationPolicy {
             PulseGrpc.SERVICE_NAME, NODE,
             ReachGrpc.SERVICE_NAME, NODE,
             ImageStoreGrpc.SERVICE_NAME, NODE,
-            FilesGrpc.SERVICE_NAME, NODE);
+            FilesGrpc.SERVICE_NAME, NODE,
+            GenerationsGrpc.SERVICE_NAME, CURRENT_OR_REMOVED_NODE);
 
     /** @param method as {@code package.Service/Method} */
     static AuthorizationPolicy forMethod(String method) {

@@ -14,6 +14,7 @@ import org.skep.protocol.LogBrokerGrpc;
 import org.skep.protocol.NodeCAGrpc;
 import org.skep.protocol.ResourceAllocatorGrpc;
 import org.skep.protocol.file.FilesGrpc;
+import org.skep.protocol.generation.GenerationsGrpc;
 import org.skep.protocol.image.ImageStoreGrpc;
 import org.skep.protocol.life.LifeGrpc;
 import org.skep.protocol.probe.HostProbesGrpc;
@@ -37,17 +38,18 @@ final class CallExecutors implements ServerCallExecutorSupplier {
             LifeGrpc.getSignMethod().getFullMethodName(),
             HealthGrpc.getCheckMethod().getFullMethodName());
 
-    private static final Map<String, CallType> CALL_TYPE_BY_SERVICE = Map.of(
-            DispatcherGrpc.SERVICE_NAME, CallType.NODES,
-            LogBrokerGrpc.SERVICE_NAME, CallType.NODES,
-            PulseGrpc.SERVICE_NAME, CallType.NODES,
-            ReachGrpc.SERVICE_NAME, CallType.NODES,
-            FilesGrpc.SERVICE_NAME, CallType.NODES,
-            ImageStoreGrpc.SERVICE_NAME, CallType.IMAGES,
-            HostProbesGrpc.SERVICE_NAME, CallType.NODES,
-            ResourceAllocatorGrpc.SERVICE_NAME, CallType.NODES,
-            CAGrpc.SERVICE_NAME, CallType.CERTIFICATES,
-            NodeCAGrpc.SERVICE_NAME, CallType.CERTIFICATES);
+    private static final Map<String, CallType> CALL_TYPE_BY_SERVICE = Map.ofEntries(
+            Map.entry(DispatcherGrpc.SERVICE_NAME, CallType.NODES),
+            Map.entry(LogBrokerGrpc.SERVICE_NAME, CallType.NODES),
+            Map.entry(PulseGrpc.SERVICE_NAME, CallType.NODES),
+            Map.entry(ReachGrpc.SERVICE_NAME, CallType.NODES),
+            Map.entry(FilesGrpc.SERVICE_NAME, CallType.NODES),
+            Map.entry(GenerationsGrpc.SERVICE_NAME, CallType.NODES),
+            Map.entry(ImageStoreGrpc.SERVICE_NAME, CallType.IMAGES),
+            Map.entry(HostProbesGrpc.SERVICE_NAME, CallType.NODES),
+            Map.entry(ResourceAllocatorGrpc.SERVICE_NAME, CallType.NODES),
+            Map.entry(CAGrpc.SERVICE_NAME, CallType.CERTIFICATES),
+            Map.entry(NodeCAGrpc.SERVICE_NAME, CallType.CERTIFICATES));
 
     private final RpcThreads threads;
 

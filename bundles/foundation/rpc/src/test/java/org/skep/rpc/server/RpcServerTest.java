@@ -55,6 +55,9 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.ResourceAllocatorGrpc;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.Reference;
+import org.skep.protocol.generation.GenerationsGrpc;
+import org.skep.protocol.generation.SignedGeneration;
+import org.skep.protocol.generation.SupersedeResponse;
 import org.skep.rpc.Caller;
 import org.skep.rpc.RemoteErrors;
 import org.skep.rpc.leader.LeaderTracker;
@@ -140,6 +143,27 @@ class RpcServerTest {
 
         assertStatus(() -> heartbeat(worker), Status.Code.PERMISSION_DENIED);
         heartbeat(swarm.worker("w2", manager));
+    }
+
+    @Test
+    void removedNodesMayCompareGenerationsButAnonymousClientsMayNot() {
+        RpcSwarmFixture.Manager manager = swarm.manager("m1").serve(new GenerationsGrpc.GenerationsImplBase() {
+            @Override
+            public void supersede(SignedGeneration request, StreamObserver<SupersedeResponse> responses) {
+                responses.onNext(SupersedeResponse.getDefaultInstance());
+                responses.onCompleted();
+            }
+        });
+        swarm.store.write(tx -> tx.create(Cluster.newBuilder()
+                .setId(RpcSwarmFixture.CLUSTER)
+                .putBlacklistedCertificates("m2", BlacklistedCertificate.getDefaultInstance())
+                .build()));
+        SignedGeneration request = SignedGeneration.getDefaultInstance();
+
+        GenerationsGrpc.newBlockingStub(swarm.manager("m2", manager)).supersede(request);
+        assertStatus(
+                () -> GenerationsGrpc.newBlockingStub(swarm.anonymous(manager)).supersede(request),
+                Status.Code.PERMISSION_DENIED);
     }
 
     @Test

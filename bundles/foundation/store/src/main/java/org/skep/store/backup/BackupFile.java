@@ -59,18 +59,27 @@ public final class BackupFile {
 
     /** Returns the content of an encrypted backup file. */
     public static byte[] seal(Backup backup, Passphrase passphrase) {
+        return seal(backup, passphrase, ITERATIONS);
+    }
+
+    /** Like {@link #seal}, without the slow key derivation, for a passphrase of 256 random bits. */
+    public static byte[] sealWithRandomKey(Backup backup, Passphrase passphrase) {
+        return seal(backup, passphrase, 1);
+    }
+
+    private static byte[] seal(Backup backup, Passphrase passphrase, int iterations) {
         byte[] salt = random(SALT_BYTES);
         byte[] nonce = random(NONCE_BYTES);
         byte[] header = ByteBuffer.allocate(HEADER_BYTES)
                 .put(MAGIC)
                 .put(FORMAT_VERSION)
-                .putInt(ITERATIONS)
+                .putInt(iterations)
                 .put(salt)
                 .put(nonce)
                 .array();
         try {
             Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-            cipher.init(Cipher.ENCRYPT_MODE, passphrase.key(salt, ITERATIONS), new GCMParameterSpec(TAG_BITS, nonce));
+            cipher.init(Cipher.ENCRYPT_MODE, passphrase.key(salt, iterations), new GCMParameterSpec(TAG_BITS, nonce));
             cipher.updateAAD(header);
             byte[] ciphertext = cipher.doFinal(serialize(backup));
             if (ciphertext.length > LARGEST - HEADER_BYTES - DIGEST_BYTES) {

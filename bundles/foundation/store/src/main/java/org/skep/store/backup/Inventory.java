@@ -1,8 +1,13 @@
 package org.skep.store.backup;
 
+import java.io.IOException;
+import java.time.Clock;
 import java.util.stream.Stream;
 import org.skep.protocol.store.ObjectChange;
+import org.skep.store.StoredLog;
 import org.skep.store.View;
+import org.skep.store.internal.Persistence;
+import org.skep.store.internal.ReplicatedStore;
 import org.skep.store.internal.StoreState;
 import org.skep.store.internal.TaskInterner;
 
@@ -25,6 +30,17 @@ public final class Inventory {
      */
     public static ObjectChange compact(ObjectChange createChange) {
         return TaskInterner.intern(createChange);
+    }
+
+    /** Returns the state at the end of the log. */
+    public static View replay(StoredLog log) throws IOException {
+        ReplicatedStore store = ReplicatedStore.create(Persistence.none(), Clock.systemUTC());
+        try {
+            log.replay(store);
+            return store.view();
+        } finally {
+            store.close();
+        }
     }
 
     /** @throws IllegalArgumentException if an object has a kind that this version does not support */

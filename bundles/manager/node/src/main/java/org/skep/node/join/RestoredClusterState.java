@@ -71,6 +71,7 @@ public record RestoredClusterState(NodeRecord self, String hostname, Backup back
         // Drop any upgrade in progress, because the backup does not contain the upgrade's files.
         objects.add(backup.cluster().toBuilder()
                 .clearUpgrade()
+                .clearFormerManagers()
                 // The backup also contains only the current jar of each plug-in.
                 .clearPlugins()
                 .addAllPlugins(backup.cluster().getPluginsList().stream()

@@ -1,11 +1,14 @@
 package org.skep.node.lifecycle;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.skep.node.state.NodeRecord;
+import org.skep.protocol.Cluster;
 import org.skep.protocol.ManagerStatus;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Peer;
 import org.skep.store.Transaction;
 
 /** The store changes for {@code --force-new-cluster}, which make this node the only manager. */
@@ -18,8 +21,25 @@ public record ForcedClusterState(NodeRecord self) {
         List<Node> managers = tx.nodes().all().stream()
                 .filter(node -> isManager(node) || node.getId().equals(self.nodeId()))
                 .toList();
+        tx.cluster().ifPresent(cluster -> tx.update(withFormerManagers(cluster, managers)));
         managers.forEach(node -> tx.update(
                 node.getId().equals(self.nodeId()) ? toSoleManager(node) : toDownWorker(node, DEMOTION_MESSAGE)));
+    }
+
+    /** Records the addresses at which the nodes look for managers that continue as a second swarm. */
+    private Cluster withFormerManagers(Cluster cluster, List<Node> managers) {
+        Stream<Peer> demoted = managers.stream().map(node -> Peer.newBuilder()
+                .setNodeId(node.getId())
+                .setAddr(node.getManagerStatus().getAddr())
+                .build());
+        return cluster.toBuilder()
+                .clearFormerManagers()
+                .addAllFormerManagers(Stream.concat(cluster.getFormerManagersList().stream(), demoted)
+                        .filter(peer -> !peer.getNodeId().equals(self.nodeId())
+                                && !peer.getAddr().isEmpty())
+                        .distinct()
+                        .toList())
+                .build();
     }
 
     /** Returns whether the node is a manager or is being promoted. */

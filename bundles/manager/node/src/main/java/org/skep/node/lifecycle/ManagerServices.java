@@ -10,6 +10,7 @@ import org.skep.store.Consensus;
 import org.skep.store.Proposer;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
+import org.skep.store.generation.Generation;
 
 /** Tracks the store, consensus and proposer services, which exist only while this node is a manager or the leader. */
 public final class ManagerServices {
@@ -86,11 +87,16 @@ public final class ManagerServices {
 
     /** Returns the Raft status, or empty if Raft is not running. */
     public Optional<Consensus.Status> consensus() {
-        Consensus current;
-        synchronized (this) {
-            current = consensus;
-        }
-        return Optional.ofNullable(current).map(Consensus::status);
+        return currentConsensus().map(Consensus::status);
+    }
+
+    /** Returns the generation in this manager's log, or empty unless Raft has started. */
+    public Optional<Generation> generation() {
+        return currentConsensus().flatMap(Consensus::generation);
+    }
+
+    private synchronized Optional<Consensus> currentConsensus() {
+        return Optional.ofNullable(consensus);
     }
 
     /** Makes waiting threads check their conditions again. */

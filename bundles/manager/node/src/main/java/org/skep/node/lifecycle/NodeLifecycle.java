@@ -284,7 +284,7 @@ public final class NodeLifecycle {
                     null);
         }
         refreshAddresses(node);
-        if (identity.manager()) {
+        if (identity.manager() && !state.isSteppingDown()) {
             conditions.activateManager();
         }
         conditions.activateWorker();

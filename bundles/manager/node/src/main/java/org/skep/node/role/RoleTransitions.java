@@ -9,6 +9,7 @@ import org.skep.node.address.AddressResolver;
 import org.skep.node.address.ManagerPortCheck;
 import org.skep.node.lifecycle.LocalRoleController;
 import org.skep.node.lifecycle.NodeLifecycle;
+import org.skep.node.split.ManagerStepDown;
 import org.skep.node.state.AddressConfig;
 
 /** Promotes and demotes this node. The worker components keep running, so tasks are not affected. */
@@ -18,12 +19,18 @@ public final class RoleTransitions implements LocalRoleController.Transitions {
     private final AddressResolver addressResolver;
     private final ManagerPortCheck portCheck;
 
+    private final ManagerStepDown stepDown;
     private byte[] trustedRoots = {};
 
-    public RoleTransitions(NodeLifecycle lifecycle, AddressResolver addressResolver, ManagerPortCheck portCheck) {
+    public RoleTransitions(
+            NodeLifecycle lifecycle,
+            AddressResolver addressResolver,
+            ManagerPortCheck portCheck,
+            ManagerStepDown stepDown) {
         this.lifecycle = lifecycle;
         this.addressResolver = addressResolver;
         this.portCheck = portCheck;
+        this.stepDown = stepDown;
     }
 
     /** Also returns true if the node is not in a swarm, because there is no role to change. */
@@ -49,6 +56,13 @@ public final class RoleTransitions implements LocalRoleController.Transitions {
     @Override
     public void promote(LocalRoleController.CancellableRunner runner) {
         runLocked(() -> {
+            stepDown.finish();
+            if (lifecycle.state().isSteppingDown()) {
+                throw SkepException.state(
+                        "SUPERSEDED",
+                        "this manager has stepped down, because its swarm was replaced",
+                        "the node becomes a worker when it reaches the new managers");
+            }
             // Skip the port check if the manager components are running, because they hold the ports themselves.
             if (!lifecycle.conditions().isManagerActive()) {
                 AddressConfig config = lifecycle.requireMember().addresses();
@@ -66,6 +80,9 @@ public final class RoleTransitions implements LocalRoleController.Transitions {
     @Override
     public void demote(LocalRoleController.CancellableRunner runner) {
         runLocked(() -> {
+            if (!runner.run(stepDown::prepareDemotion)) {
+                return;
+            }
             lifecycle.conditions().deactivateManager();
             try {
                 lifecycle.state().wipeManager();
@@ -77,6 +94,7 @@ public final class RoleTransitions implements LocalRoleController.Transitions {
                         e);
             }
             runner.run(() -> lifecycle.keys().renew(false));
+            stepDown.finish();
         });
     }
 

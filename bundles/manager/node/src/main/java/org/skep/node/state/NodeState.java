@@ -3,6 +3,7 @@ package org.skep.node.state;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
@@ -17,11 +18,13 @@ public final class NodeState {
 
     private final StateFiles files;
     private volatile NodeRecord record;
+    private volatile boolean steppingDown;
     private volatile String error = "";
     private volatile String hint = "";
 
     public NodeState(StateFiles files) {
         this.files = files;
+        steppingDown = files.keptState().isMarked();
         try {
             record = files.read().orElse(null);
         } catch (IOException e) {
@@ -123,6 +126,34 @@ public final class NodeState {
         record = record.withPhase(NodeRecord.Phase.LEAVING);
     }
 
+    public KeptStateFiles keptState() {
+        return files.keptState();
+    }
+
+    /** Returns whether this node was a manager of a swarm that was replaced, and has no worker certificate yet. */
+    public boolean isSteppingDown() {
+        return steppingDown;
+    }
+
+    /** Keeps the manager stopped from now on, even if the marker cannot be written yet. */
+    public void beginStepDown() {
+        steppingDown = true;
+        try {
+            files.keptState().mark(Instant.now());
+        } catch (IOException e) {
+            LOG.warn("Cannot record that this manager steps down: {}", IoReasons.of(e));
+        }
+    }
+
+    public void endStepDown() throws IOException {
+        files.keptState().unmark();
+        steppingDown = false;
+    }
+
+    public boolean hasManagerState() {
+        return files.hasLog();
+    }
+
     /** Deletes the node's manager state. */
     public void wipeManager() throws IOException {
         files.wipeManager();
@@ -132,6 +163,7 @@ public final class NodeState {
     public synchronized void wipe() throws IOException {
         files.wipe();
         record = null;
+        steppingDown = false;
         error = "";
     }
 }

@@ -34,6 +34,15 @@ public final class StateFiles {
         this.leavingRecordFile = directory.resolve("node.json.leaving");
     }
 
+    KeptStateFiles keptState() {
+        return new KeptStateFiles(directory);
+    }
+
+    /** Returns whether the node has a Raft log. */
+    boolean hasLog() {
+        return Files.exists(directory.resolve(RAFT_DIR));
+    }
+
     Path recordFile() {
         return record;
     }
@@ -132,6 +141,7 @@ public final class StateFiles {
         DirectoryTree.delete(directory.resolve(WORKER_DIR));
         DirectoryTree.delete(directory.resolve(LOG_ARCHIVE_DIR));
         Files.deleteIfExists(new AccessFiles(directory).swarmFile());
+        keptState().unmark();
         Files.deleteIfExists(record);
         Files.deleteIfExists(leavingRecordFile);
         DurableFile.syncDirectory(directory);

@@ -9,8 +9,8 @@ import org.skep.store.Quorum;
  * The voting members of the Raft cluster. Each configuration entry lists all voters. Other managers are learners
  * (non-voters).
  *
- * @param generation the random ID of the Raft cluster. Membership changes keep the ID, and force-new-cluster replaces
- *     it. Empty on a manager that has no configuration yet.
+ * @param generation the ID of the Raft cluster, as the text of a {@code Generation}. Membership changes keep the ID, and
+ *     force-new-cluster replaces it. Empty on a manager that has no configuration yet.
  * @param voters sorted node IDs
  */
 public record RaftConfiguration(String generation, List<String> voters) {

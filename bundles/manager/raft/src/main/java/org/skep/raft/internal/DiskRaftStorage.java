@@ -46,13 +46,23 @@ final class DiskRaftStorage implements RaftStorage {
 
     /** @param state restored from the snapshot if it is behind */
     static DiskRaftStorage open(EntryLog log, AppliedState state) throws IOException {
-        DiskRaftStorage disk = new DiskRaftStorage(log);
+        DiskRaftStorage disk = open(log);
         if (log.snapshotIndex() > 0) {
-            RaftSnapshot snapshot = disk.snapshot();
-            disk.snapshotConfiguration = AppliedState.readConfiguration(snapshot);
-            state.load(snapshot);
+            state.load(disk.snapshot());
         }
         return disk;
+    }
+
+    private static DiskRaftStorage open(EntryLog log) throws IOException {
+        DiskRaftStorage disk = new DiskRaftStorage(log);
+        if (log.snapshotIndex() > 0) {
+            disk.snapshotConfiguration = AppliedState.readConfiguration(disk.snapshot());
+        }
+        return disk;
+    }
+
+    static RaftConfiguration lastConfiguration(EntryLog log) throws IOException {
+        return open(log).configurations().lastEntry().getValue();
     }
 
     @Override

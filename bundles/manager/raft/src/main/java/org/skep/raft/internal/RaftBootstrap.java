@@ -1,12 +1,14 @@
 package org.skep.raft.internal;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import org.skep.api.node.ManagerStart;
 import org.skep.raft.core.RaftConfiguration;
 import org.skep.raft.log.EntryLog;
 import org.skep.raft.log.LogRecord;
+import org.skep.store.generation.Generation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +24,7 @@ final class RaftBootstrap {
             // The mode of "swarm init": this manager creates a new swarm.
             case FOUND -> {
                 if (log.lastIndex() == 0 && log.isComplete()) {
-                    initializeCluster(log, nodeId);
+                    initializeCluster(log, nodeId, UUID.randomUUID().toString());
                 }
             }
             case FORCE_NEW_CLUSTER -> {
@@ -30,7 +32,10 @@ final class RaftBootstrap {
                     throw new IOException("the log is empty: run 'swarm init --force-new-cluster' on another manager");
                 }
                 LOG.warn("Forcing a new cluster: this manager continues as the only voter, with its current state");
-                initializeCluster(log, nodeId);
+                Generation forced = Generation.parse(
+                                DiskRaftStorage.lastConfiguration(log).generation())
+                        .force(Instant.now(), UUID.randomUUID().toString());
+                initializeCluster(log, nodeId, forced.text());
                 if (!log.isComplete()) {
                     log.complete(log.highWaterMark());
                 }
@@ -47,9 +52,8 @@ final class RaftBootstrap {
     }
 
     /** Appends a configuration with this manager as the only voter, in a new term and generation. */
-    private static void initializeCluster(EntryLog log, String nodeId) throws IOException {
-        RaftConfiguration configuration =
-                new RaftConfiguration(UUID.randomUUID().toString(), List.of(nodeId));
+    private static void initializeCluster(EntryLog log, String nodeId, String generation) throws IOException {
+        RaftConfiguration configuration = new RaftConfiguration(generation, List.of(nodeId));
         long term = log.currentTerm() + 1;
         log.vote(term, new byte[0]);
         log.append(List.of(new LogRecord(term, true, EntryEncoding.data(configuration))));

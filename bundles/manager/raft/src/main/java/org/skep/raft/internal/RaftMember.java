@@ -3,6 +3,7 @@ package org.skep.raft.internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -32,6 +33,7 @@ import org.skep.raft.net.ThreadShutdown;
 import org.skep.store.Consensus;
 import org.skep.store.Proposer;
 import org.skep.store.StateMachine;
+import org.skep.store.generation.Generation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -199,6 +201,13 @@ final class RaftMember implements Consensus {
     @Override
     public Status status() {
         return statusPublisher.status(driver);
+    }
+
+    @Override
+    public Optional<Generation> generation() {
+        return Optional.ofNullable(driver)
+                .map(started ->
+                        Generation.parse(started.status().configuration().generation()));
     }
 
     @Override

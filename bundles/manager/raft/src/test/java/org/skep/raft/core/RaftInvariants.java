@@ -21,6 +21,12 @@ final class RaftInvariants {
         states.add(0L);
     }
 
+    /** Starts with the entries of another cluster up to this index. */
+    void inherit(RaftInvariants other, long index) {
+        committed.addAll(other.committed.subList(1, (int) index + 1));
+        states.addAll(other.states.subList(1, (int) index + 1));
+    }
+
     /** Each term has at most one leader. */
     void checkLeader(String nodeId, long term) {
         String other = leaders.putIfAbsent(term, nodeId);

@@ -431,6 +431,14 @@ final class SimulatedManager {
         return isUp() && !frozen;
     }
 
+    RaftInvariants rules() {
+        return simulation.rules;
+    }
+
+    RaftConfiguration configuration() {
+        return disk.configurations().lastEntry().getValue();
+    }
+
     long applied() {
         return applied;
     }
@@ -468,6 +476,11 @@ final class SimulatedManager {
                         id, (voter ? "add " : "remove ") + nodeId + ": " + raft.changeMembership(nodeId, voter));
             }
         });
+    }
+
+    /** Like {@link #change}, also if a manager is down. */
+    void changeVoter(String nodeId, boolean voter) {
+        handle(() -> simulation.trace(id, "change " + nodeId + ": " + raft.changeMembership(nodeId, voter)));
     }
 
     void snapshot() {

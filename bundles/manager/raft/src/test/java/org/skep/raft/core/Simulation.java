@@ -39,6 +39,7 @@ final class Simulation {
     /** No new faults are injected before this time. */
     private long noFaultsUntil;
 
+    private boolean injectsFaults;
     private long healedAt = Long.MAX_VALUE;
     private final List<String> trace;
 
@@ -55,6 +56,7 @@ final class Simulation {
 
     /** @throws AssertionError if an invariant is violated */
     void run() {
+        injectsFaults = true;
         int size = 1 + random.nextInt(5);
         for (String id : List.of("a", "b", "c", "d", "e").subList(0, size)) {
             hosts.put(id, new SimulatedManager(id, this));
@@ -74,6 +76,47 @@ final class Simulation {
         }
         hosts.values().forEach(host -> trace(host.id, host.describe()));
         throw new AssertionError("no progress in " + RECOVERY_TIMEOUT_MILLIS / 1000 + " s without faults");
+    }
+
+    /** Starts these voters and the clients, without faults. {@link #runFor} advances the time. */
+    void start(List<String> voters) {
+        voters.forEach(id -> hosts.put(id, new SimulatedManager(id, this)));
+        bootstrap(voters);
+        hosts.values().forEach(SimulatedManager::boot);
+        later(100, this::runClients);
+    }
+
+    /** Like {@link #start}, with one voter that continues the log of a stopped manager in a new generation. */
+    void startForced(SimulatedManager stopped, String generation) {
+        SimulatedManager host = new SimulatedManager(stopped.id, this);
+        hosts.put(host.id, host);
+        host.disk = stopped.disk.copy();
+        long term = host.disk.vote().term() + 1;
+        host.disk.vote(new Vote(term, ""));
+        host.disk.write(
+                host.disk.lastIndex() + 1,
+                List.of(new RaftEntry.ConfigurationChange(term, new RaftConfiguration(generation, List.of(host.id)))));
+        rules.inherit(stopped.rules(), host.disk.snapshotIndex());
+        host.boot();
+        later(100, this::runClients);
+    }
+
+    /** Starts a new manager, which is not a voter yet. */
+    void add(String id) {
+        SimulatedManager host = new SimulatedManager(id, this);
+        hosts.put(id, host);
+        host.disk.markIncomplete();
+        host.boot();
+    }
+
+    void runFor(long millis) {
+        long end = now + millis;
+        while (events.element().at() <= end) {
+            Event event = events.remove();
+            now = event.at();
+            event.action().run();
+        }
+        now = end;
     }
 
     /** Starts with these voters. The other managers are new. */
@@ -243,7 +286,7 @@ final class Simulation {
     }
 
     void elected(SimulatedManager host) {
-        if (crashNewLeaders && now < FAULT_PHASE_MILLIS) {
+        if (injectsFaults && crashNewLeaders && now < FAULT_PHASE_MILLIS) {
             host.crashAfter(random.nextInt(12));
         }
     }

@@ -3,6 +3,7 @@ package org.skep.raft.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Eventually.eventually;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.node.ManagerStart;
+import org.skep.api.testing.TestCipher;
+import org.skep.store.View;
+import org.skep.store.backup.Inventory;
+import org.skep.store.generation.Generation;
 
 /** Tests the log after force-new-cluster. */
 class ForceNewClusterTest {
@@ -23,6 +28,39 @@ class ForceNewClusterTest {
     @AfterEach
     void close() {
         running.forEach(TestRaftManager::close);
+    }
+
+    @Test
+    void eachForceSupersedesThePreviousGeneration() throws Exception {
+        TestRaftCluster swarm = new TestRaftCluster(directory);
+        Generation previous;
+        try (TestRaftManager founder = swarm.start("a", ManagerStart.FOUND).awaitLeadership()) {
+            previous = founder.consensus().generation().orElseThrow();
+        }
+        for (int i = 0; i < 2; i++) {
+            try (TestRaftManager forced =
+                    swarm.start("a", ManagerStart.FORCE_NEW_CLUSTER).awaitLeadership()) {
+                Generation next = forced.consensus().generation().orElseThrow();
+                assertThat(next.supersedes(previous)).isTrue();
+                previous = next;
+            }
+        }
+    }
+
+    @Test
+    void storedLogHasSnapshotAndLaterEntries() throws Exception {
+        Path state = directory.resolve("single");
+        try (TestRaftManager manager = new TestRaftManager(state, 5).awaitLeadership()) {
+            for (int i = 0; i < 8; i++) {
+                manager.write("config" + i);
+            }
+            eventually("a snapshot", () -> Files.exists(state.resolve("raft/snapshot")));
+            manager.write("last");
+        }
+
+        View view = Inventory.replay(new StoredLogReader(state, new TestCipher()));
+
+        assertThat(view.configs().size()).isEqualTo(9);
     }
 
     @Test
