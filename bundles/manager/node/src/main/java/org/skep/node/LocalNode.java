@@ -20,6 +20,7 @@ import org.skep.control.Swarm;
 import org.skep.node.address.AddressResolver;
 import org.skep.node.address.HostNetworkInfo;
 import org.skep.node.address.ManagerPortCheck;
+import org.skep.node.join.ManagerStarter;
 import org.skep.node.join.SwarmJoiner;
 import org.skep.node.join.SwarmLeaver;
 import org.skep.node.lifecycle.LocalRoleController;
@@ -91,8 +92,9 @@ public final class LocalNode implements Swarm {
         roleController = new LocalRoleController(timeouts.retryDelay(), this::onSessionUpdate);
         lifecycle = new NodeLifecycle(
                 context, state, keys, addressResolver, services, roleController, timeouts.addressPollInterval());
+        ManagerStarter starter = new ManagerStarter(context, lifecycle.conditions(), services, timeouts.leadership());
         joiner = new SwarmJoiner(
-                lifecycle, addressResolver, ports, services, roleController, config.hostname(), timeouts);
+                lifecycle, addressResolver, ports, starter, services, roleController, config.hostname(), timeouts);
         leaver = new SwarmLeaver(context, lifecycle, services, roleController, timeouts);
         reporter = new NodeStatusReporter(config, lifecycle, roleController, services);
         ManagerStepDown stepDown = new ManagerStepDown(config, lifecycle, services, () -> connections, () -> storedLog);

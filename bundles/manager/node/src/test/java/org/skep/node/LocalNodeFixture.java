@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceEvent;
 import org.osgi.framework.ServiceListener;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.launch.Framework;
 import org.osgi.service.condition.Condition;
 import org.skep.api.SkepException;
@@ -47,6 +48,7 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.control.ControlGrpc;
+import org.skep.store.ManagerStartListener;
 import org.skep.store.Proposer;
 import org.skep.store.testing.TestStore;
 
@@ -89,6 +91,9 @@ abstract class LocalNodeFixture {
         final List<ManagerStart> starts = new CopyOnWriteArrayList<>();
         FakeConsensus consensus;
         boolean electable = true;
+
+        /** If not empty, Raft fails with this line instead of starting. */
+        String raftFailure = "";
         /** Whether a manager that starts finds existing state and becomes the leader. */
         boolean restarted;
 
@@ -112,6 +117,13 @@ abstract class LocalNodeFixture {
                 starts.add(context.getService(context.getServiceReference(ManagerStart.class)));
                 consensus = new FakeConsensus(keys.identity().orElseThrow().nodeId());
                 consensus.member(keys.identity().orElseThrow().nodeId(), initializesSwarm(), true);
+                if (!raftFailure.isEmpty()) {
+                    consensus.generation(Optional.empty());
+                    ServiceReference<ManagerStartListener> listener =
+                            context.getServiceReference(ManagerStartListener.class);
+                    context.getService(listener).onFailure(raftFailure);
+                    return;
+                }
                 if (!electable) {
                     consensus.leader(null);
                 }

@@ -1,11 +1,13 @@
 package org.skep.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.skep.control.Swarm;
 import org.skep.protocol.Annotations;
@@ -70,6 +72,26 @@ class NodeRestoreTest extends LocalNodeFixture {
         return ObjectChange.newBuilder()
                 .setTask(Task.newBuilder().setId(id).setServiceId("s").setSpecVersion(version(version)))
                 .build();
+    }
+
+    @Test
+    void portThatIsTakenAfterTheCheckFailsOnlyTheCommand() throws Exception {
+        components.raftFailure = "cannot listen on 0.0.0.0:2378: Address already in use";
+        List<ThrowingCallable> commands = List.of(
+                () -> node.init(INIT_OPTIONS),
+                () -> node.restore(BACKUP, Swarm.Addresses.CHOSEN),
+                () -> node.join(joinOptions("manager")));
+
+        for (ThrowingCallable command : commands) {
+            assertThatThrownBy(command).hasMessage(components.raftFailure);
+            assertThat(node.status().state()).isEqualTo(Swarm.State.INACTIVE);
+            assertThat(directory.resolve("raft")).doesNotExist();
+        }
+
+        assertThat(components.events).doesNotContain("+skep.worker");
+        components.raftFailure = "";
+        node.init(INIT_OPTIONS);
+        assertThat(node.status().state()).isEqualTo(Swarm.State.ACTIVE);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.skep.node.join;
 
 import com.google.protobuf.Message;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -47,6 +48,7 @@ public record SwarmJoiner(
         NodeLifecycle lifecycle,
         AddressResolver addressResolver,
         ManagerPortCheck portCheck,
+        ManagerStarter starter,
         ManagerServices services,
         LocalRoleController roleController,
         String hostname,
@@ -161,7 +163,9 @@ public record SwarmJoiner(
      */
     private void writeInitialObjects(NodeRecord newRecord, List<Message> objects) throws InterruptedException {
         lifecycle.registerMembership(newRecord);
-        lifecycle.conditions().activateManager();
+        starter.start().ifPresent(line -> {
+            throw startFailed(line, "");
+        });
         lifecycle.syncLeadership();
         int end = 0;
         while (end < objects.size()) {
@@ -215,6 +219,9 @@ public record SwarmJoiner(
             });
             lifecycle.registerMembership(lifecycle.requireMember());
             identity = lifecycle.keys().identity().orElseThrow();
+            if (identity.manager()) {
+                startJoinedManager(identity.nodeId());
+            }
             lifecycle.activateRoles(identity);
         } finally {
             lifecycle.membershipLock().unlock();
@@ -222,6 +229,29 @@ public record SwarmJoiner(
         boolean isManager = identity.manager();
         boolean ready = services.await(() -> roleController.hasUpdate() && (!isManager || isVoter()), deadline);
         return new Joined(identity.nodeId(), isManager, !ready);
+    }
+
+    /** After a failure, this node is outside the swarm again, but the swarm still lists the node. */
+    private void startJoinedManager(String nodeId) {
+        starter.start().ifPresent(line -> {
+            SkepException failure = startFailed(
+                    line, "; on a manager, remove this attempt with \"node demote " + nodeId + "\" and \"node rm\"");
+            try {
+                lifecycle.state().markLeaving();
+            } catch (IOException e) {
+                failure.addSuppressed(e);
+            }
+            rollBack(failure);
+            throw failure;
+        });
+    }
+
+    private static SkepException startFailed(String line, String furtherHint) {
+        return SkepException.resource(
+                "MANAGER_START_FAILED",
+                line,
+                "if the port is in use, choose another with --listen-addr ADDRESS:PORT" + furtherHint,
+                null);
     }
 
     /**

@@ -13,6 +13,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.node.Daemon;
 import org.skep.api.node.Endpoint;
@@ -28,6 +30,7 @@ import org.skep.protocol.NodeRole;
 import org.skep.raft.net.HeartbeatProtocol;
 import org.skep.raft.net.RaftChannelFactory;
 import org.skep.store.Consensus;
+import org.skep.store.ManagerStartListener;
 import org.skep.store.Proposer;
 import org.skep.store.StateMachine;
 import org.skep.store.Store;
@@ -48,6 +51,9 @@ public final class RaftComponent {
 
     /** Creates the member on activation, because the member's constructor starts a thread. */
     private final Supplier<RaftMember> newMember;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile ManagerStartListener startListener;
 
     private RaftMember member;
     private ServiceRegistration<Consensus> consensus;
@@ -93,7 +99,14 @@ public final class RaftComponent {
                 cipher,
                 state,
                 proposerRegistration,
-                daemon);
+                line -> fail(daemon, line));
+    }
+
+    private void fail(Daemon daemon, String line) {
+        ManagerStartListener listener = startListener;
+        if (listener == null || !listener.onFailure(line)) {
+            daemon.fail(line);
+        }
     }
 
     @Activate
