@@ -155,6 +155,8 @@
     <spotless.version>3.12.0</spotless.version>
     <palantir-java-format.version>2.83.0</palantir-java-format.version>
     <compiler.version>3.16.0</compiler.version>
+    <ecj.version>3.46.100</ecj.version>
+    <plexus-compiler.version>2.17.0</plexus-compiler.version>
     <resources.version>3.5.0</resources.version>
     <jar.version>3.5.1</jar.version>
     <surefire.version>3.7.0</surefire.version>

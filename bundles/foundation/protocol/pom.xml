@@ -61,6 +61,28 @@
           <failOnWarning>false</failOnWarning>
           <showWarnings>false</showWarnings>
         </configuration>
+        <executions>
+          <execution>
+            <!-- Most modules wait for these 450,000 generated lines, which Eclipse's compiler builds in a third of javac's time. -->
+            <id>default-compile</id>
+            <configuration>
+              <compilerId>eclipse</compilerId>
+              <compilerArgs combine.self="override" />
+            </configuration>
+          </execution>
+        </executions>
+        <dependencies>
+          <dependency>
+            <groupId>org.codehaus.plexus</groupId>
+            <artifactId>plexus-compiler-eclipse</artifactId>
+            <version>${plexus-compiler.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.eclipse.jdt</groupId>
+            <artifactId>ecj</artifactId>
+            <version>${ecj.version}</version>
+          </dependency>
+        </dependencies>
       </plugin>
     </plugins>
   </build>
