@@ -48,8 +48,7 @@ class SandboxIT {
                 """.formatted(pids));
         List<String> first = awaitLines(pids, 2);
         List<Path> memory = sandbox.memoryDirectories();
-        assertThat(memory).singleElement().satisfies(path -> assertThat(path)
-                .isNotEmptyDirectory());
+        assertThat(memory).singleElement().satisfies(path -> assertThat(path).isNotEmptyDirectory());
 
         sandbox.run("skep-sandbox kill node1").expectSuccess();
 

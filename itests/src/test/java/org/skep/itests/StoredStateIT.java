@@ -75,7 +75,8 @@ class StoredStateIT {
                                 format.equals(RELEASE_0_3)
                                         ? "blog\nshop\nwiki"
                                         : format.equals(RELEASE_0_4) ? "shop\nwiki" : "shop");
-                assertThat(outputOf(node, "stack", "history", "shop").lines()).hasSize(format.equals(RELEASE_0_4) ? 3 : 2);
+                assertThat(outputOf(node, "stack", "history", "shop").lines())
+                        .hasSize(format.equals(RELEASE_0_4) ? 3 : 2);
             }
             if (format.equals(RELEASE_0_2)) {
                 assertPluginResources(node);

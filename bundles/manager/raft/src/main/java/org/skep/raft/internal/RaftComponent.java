@@ -3,6 +3,7 @@ package org.skep.raft.internal;
 import java.security.cert.CertificateException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jgroups.JChannel;
@@ -82,7 +83,7 @@ public final class RaftComponent {
                 new RaftMember.Network() {
                     @Override
                     public boolean isAllowed(String nodeId) {
-                        return !isRemoved(nodeId, store.view()) && !isWorker(nodeId, store.view());
+                        return findRefusal(nodeId, store.view()).isEmpty();
                     }
 
                     @Override
@@ -121,20 +122,27 @@ public final class RaftComponent {
         return endpoints;
     }
 
-    /**
-     * Rejects peers that are not managers. Managers that are missing from the store are accepted: after a long outage,
-     * this manager may know none of the current managers.
-     */
-    private static void checkPeer(NodeIdentity peer, View view) throws CertificateException {
+    private void checkPeer(NodeIdentity peer, View view) throws CertificateException {
         if (!peer.manager()) {
             throw new CertificateException("node " + peer.nodeId() + " is not a manager");
         }
-        if (isRemoved(peer.nodeId(), view)) {
-            throw new CertificateException("node " + peer.nodeId() + " was removed from the swarm");
+        Optional<String> refusal = findRefusal(peer.nodeId(), view);
+        if (refusal.isPresent()) {
+            throw new CertificateException("node " + peer.nodeId() + " " + refusal.get());
         }
-        if (isWorker(peer.nodeId(), view)) {
-            throw new CertificateException("node " + peer.nodeId() + " is no longer a manager");
+    }
+
+    /**
+     * A removal is final, but a role can change. Only the leader's store has the current roles: another manager's store
+     * may list every current manager as a worker, and could then never catch up.
+     */
+    private Optional<String> findRefusal(String nodeId, View view) {
+        if (isRemoved(nodeId, view)) {
+            return Optional.of("was removed from the swarm");
         }
+        return proposerRegistration.isLeader() && isWorker(nodeId, view)
+                ? Optional.of("is no longer a manager")
+                : Optional.empty();
     }
 
     private static boolean isRemoved(String nodeId, View view) {
@@ -192,6 +200,10 @@ public final class RaftComponent {
         @Override
         public void onLeadershipLost(Proposer proposer) {
             unregister();
+        }
+
+        boolean isLeader() {
+            return registration.get() != null;
         }
 
         void close() {
