@@ -10,7 +10,6 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRoles;
 import org.skep.protocol.NodeStatus;
-import org.skep.protocol.RaftMemberStatus.Reachability;
 import org.skep.protocol.value.GoDuration;
 import org.skep.shell.commands.progress.WaitLoop;
 
@@ -22,6 +21,9 @@ final class RoleChangeWaiter {
     /** A node retries every two seconds, so an error that lasts this long is not left over from an earlier attempt. */
     private static final Duration ERROR_GRACE_PERIOD = Duration.ofSeconds(5);
 
+    /** A node whose daemon has just started is still marked as down. */
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(10);
+
     private static final String CONTINUES = "the change continues in the background; see \"swarm status\"";
 
     private final Control control;
@@ -30,6 +32,7 @@ final class RoleChangeWaiter {
     private final NodeRoleArgument role;
     private final boolean isSelf;
     private final Session session;
+    private final long startedAt = System.nanoTime();
 
     /** Why the change had not finished at the last poll. */
     private String reason = "";
@@ -82,7 +85,14 @@ final class RoleChangeWaiter {
             throw SkepException.state(
                     "ROLE_CHANGED", "another command has changed the role of node " + name, "see \"node ls\"");
         }
-        if (role == NodeRoleArgument.WORKER && NodeRoles.isDemotionUnconfirmed(node) && cannotConfirm(node)) {
+        if (role == NodeRoleArgument.WORKER
+                && NodeRoles.isDemotionUnconfirmed(node)
+                && node.getStatus().getState() == NodeStatus.State.DOWN) {
+            if (System.nanoTime() - startedAt < RECONNECT_TIMEOUT.toNanos()) {
+                reason = "the node is down";
+                printProgress();
+                return false;
+            }
             session.err()
                     .println(
                             "warning: node " + name + " cannot be reached. The node no longer counts toward the quorum,"
@@ -116,12 +126,6 @@ final class RoleChangeWaiter {
                     "the node keeps trying: remove the cause and repeat this command"
                             + (promotion ? ", or cancel the promotion with \"node demote " + name + "\"" : ""));
         }
-    }
-
-    /** Raft detects a failed manager long before the node is marked as down. */
-    private boolean cannotConfirm(Node node) {
-        return node.getStatus().getState() == NodeStatus.State.DOWN
-                || before.getManagerStatus().getReachability() == Reachability.UNREACHABLE;
     }
 
     private void printProgress() {

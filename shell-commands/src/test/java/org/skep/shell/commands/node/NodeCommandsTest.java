@@ -40,6 +40,7 @@ import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarm;
 import org.skep.shell.commands.testing.Fakes;
+import org.skep.protocol.RaftMemberStatus.Reachability;
 import picocli.CommandLine.ParameterException;
 
 class NodeCommandsTest {
@@ -232,6 +233,19 @@ class NodeCommandsTest {
         assertThatThrownBy(() ->
                         CommandRunner.run(new NodeUpdate(control), session, "--role=worker", "--timeout=1ms", "host2"))
                 .hasMessageStartingWith("node host2 is not a worker after 1ms");
+    }
+
+    @Test
+    void demotionWaitsForANodeThatIsStillStarting() {
+        for (NodeStatus.State state : List.of(NodeStatus.State.UNKNOWN, NodeStatus.State.DOWN)) {
+            givenSilentManager(state);
+            Node.Builder node = control.nodes.get(2).toBuilder();
+            node.getManagerStatusBuilder().setReachability(Reachability.UNREACHABLE);
+            control.nodes.set(2, node.build());
+
+            assertThat(CommandRunner.print(CommandRunner.run(new NodeDemote(control), session, "--timeout=1ms", "host2")))
+                    .startsWith("Error: node host2 is not a worker after 1ms");
+        }
     }
 
     @Test
