@@ -88,7 +88,7 @@ public final class LocalNode implements Swarm {
             NodeTimeouts timeouts) {
         this.timeouts = timeouts;
         NodeState state = new NodeState(new StateFiles(config.stateDir()));
-        addressResolver = new AddressResolver(host);
+        addressResolver = new AddressResolver(host, config.publishAddress());
         roleController = new LocalRoleController(timeouts.retryDelay(), this::onSessionUpdate);
         lifecycle = new NodeLifecycle(
                 context, state, keys, addressResolver, services, roleController, timeouts.addressPollInterval());

@@ -33,9 +33,16 @@ public final class AddressResolver {
     private static final Pattern IP_LITERAL = Pattern.compile("[0-9.]+|.*:.*");
 
     private final HostNetworkInfo host;
+    private final String defaultListenAddress;
 
     public AddressResolver(HostNetworkInfo host) {
+        this(host, Optional.empty());
+    }
+
+    /** @param publishAddress the daemon's only address, if a setting limits the daemon to loopback */
+    public AddressResolver(HostNetworkInfo host, Optional<String> publishAddress) {
         this.host = host;
+        defaultListenAddress = publishAddress.orElse(WILDCARD_ADDRESS);
     }
 
     /**
@@ -45,7 +52,7 @@ public final class AddressResolver {
      * @throws SkepException {@code INVALID_ADDRESS}, with the available addresses in the hint
      */
     public AddressConfig choose(Swarm.Addresses options, Optional<Endpoint> remote) {
-        Endpoint listen = Endpoint.parse(options.listen().orElse(WILDCARD_ADDRESS), Endpoint.MANAGER_PORT);
+        Endpoint listen = Endpoint.parse(options.listen().orElse(defaultListenAddress), Endpoint.MANAGER_PORT);
         checkPort(listen);
         String bindAddress = resolveListenHost(listen.host());
         String dataPath = options.dataPath().orElse("");

@@ -33,6 +33,17 @@ class AddressResolverTest {
                 Optional.empty());
     }
 
+    @Test
+    void listensOnThePublishAddressByDefault() {
+        AddressResolver limited = new AddressResolver(host, Optional.of("127.0.10.2"));
+
+        AddressConfig config =
+                limited.choose(new Addresses(Optional.empty(), Optional.empty(), Optional.empty()), Optional.empty());
+
+        assertThat(limited.resolve(config).listen()).hasToString("127.0.10.2:2377");
+        assertThat(limited.resolve(config).advertise()).hasToString("127.0.10.2:2377");
+    }
+
     @ParameterizedTest
     @CsvSource(
             nullValues = "-",
