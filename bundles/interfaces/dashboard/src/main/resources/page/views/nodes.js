@@ -43,7 +43,7 @@ export function nodeDetail({ nodes }, [name]) {
         availabilityButton('Activate', 'active', 'The node accepts new tasks again. Tasks on other nodes are not moved back.'),
         availabilityButton('Pause', 'pause', 'Existing tasks keep running, but no new tasks are scheduled on the node.'),
         availabilityButton('Drain', 'drain', 'Tasks on this node are stopped and rescheduled on other nodes.'),
-        it.manager
+        it.desiredManager
           ? roleButton('Demote', 'The node becomes a worker, and its dashboard no longer shows the swarm. Its tasks keep running.')
           : roleButton('Promote', 'The node becomes a manager, and stores the state and the secrets of the swarm. Its tasks keep running.'))),
     propertyList([

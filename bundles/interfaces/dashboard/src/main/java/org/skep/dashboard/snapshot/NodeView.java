@@ -12,6 +12,7 @@ import org.skep.protocol.NodeDescription;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Platform;
 import org.skep.protocol.PortConfig;
+import org.skep.protocol.NodeRole;
 import org.skep.protocol.Times;
 
 /**
@@ -38,6 +39,7 @@ final class NodeView {
                         status.hasSince() ? Times.instant(status.getSince()).toEpochMilli() : 0),
                 entry("availability", lowerCaseName(node.getSpec().getAvailability())),
                 entry("manager", managerStatus(node)),
+                entry("desiredManager", node.getSpec().getDesiredRole() == NodeRole.NODE_ROLE_MANAGER),
                 entry("address", status.getAddr()),
                 entry("cpus", Math.round(description.getResources().getNanoCpus() / NANO_CPUS_PER_CPU)),
                 entry("memory", description.getResources().getMemoryBytes()),
