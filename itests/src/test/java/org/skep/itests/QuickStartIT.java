@@ -146,7 +146,7 @@ class QuickStartIT {
                 // A failure before "&&" would not end the script.
                 .replace(" && ", "\n")
                 // Other tests may be using the page's port and subnet.
-                .replace("8080", Integer.toString(FreePort.next()))
+                .replace("8088", Integer.toString(FreePort.next()))
                 .replace("127.0.10.2", "$(skep-sandbox ls | awk '$1 == \"node2\" { print $4 }')");
         return sandbox.run("exec 2>&1\n" + script).expectSuccess();
     }
