@@ -24,6 +24,7 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.NodeTLSInfo;
+import org.skep.protocol.RaftMemberStatus.Reachability;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -40,7 +41,6 @@ import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.FakeSwarm;
 import org.skep.shell.commands.testing.Fakes;
-import org.skep.protocol.RaftMemberStatus.Reachability;
 import picocli.CommandLine.ParameterException;
 
 class NodeCommandsTest {
@@ -243,7 +243,8 @@ class NodeCommandsTest {
             node.getManagerStatusBuilder().setReachability(Reachability.UNREACHABLE);
             control.nodes.set(2, node.build());
 
-            assertThat(CommandRunner.print(CommandRunner.run(new NodeDemote(control), session, "--timeout=1ms", "host2")))
+            assertThat(CommandRunner.print(
+                            CommandRunner.run(new NodeDemote(control), session, "--timeout=1ms", "host2")))
                     .startsWith("Error: node host2 is not a worker after 1ms");
         }
     }

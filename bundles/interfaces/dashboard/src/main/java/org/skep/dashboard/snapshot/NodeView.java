@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import org.skep.protocol.HostNetworking;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeDescription;
+import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Platform;
 import org.skep.protocol.PortConfig;
-import org.skep.protocol.NodeRole;
 import org.skep.protocol.Times;
 
 /**

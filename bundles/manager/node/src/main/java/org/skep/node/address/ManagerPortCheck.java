@@ -39,7 +39,7 @@ public interface ManagerPortCheck {
                 "PORT_IN_USE",
                 "port " + endpoint.port() + " is in use on this host",
                 "stop the process that uses it, or choose another port with --listen-addr ADDRESS:PORT when the node"
- + " initializes or joins a swarm; the next port must be free too",
+                        + " initializes or joins a swarm; the next port must be free too",
                 e);
     }
 
