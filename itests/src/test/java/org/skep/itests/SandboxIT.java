@@ -153,6 +153,11 @@ class SandboxIT {
                     .doesNotContain("cannot listen");
         }
         sandbox.assertListensOnlyOnLoopback();
+
+        String killed = "curl -s --noproxy '*' http://" + sandbox.address("node2") + ":" + http;
+        sandbox.run("skep-sandbox kill node2").expectSuccess();
+        // Status 7 means that the connection was refused, so the node's HAProxy has ended too.
+        sandbox.run(killed).expect(7);
     }
 
     private static List<String> awaitLines(Path file, int count) {
