@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -51,6 +52,9 @@ public final class BundleInstaller {
      * that the replacement of a blocked version can be checked. Changes exclude each other with this object's monitor.
      */
     private final Lock bundlesLock = new ReentrantLock();
+
+    /** Hides the moment in which a rollback has uninstalled a bundle, and has not yet installed the bundle again. */
+    private final Object reinstallLock = new Object();
 
     private final BundleTasks tasks = new BundleTasks();
     private final BundleContext context;
@@ -158,17 +162,34 @@ public final class BundleInstaller {
     private Bundle reinstall(Bundle bundle, BundleFile file, PreviousVersion previous) {
         String location = bundle.getLocation();
         int startLevel = bundle.adapt(BundleStartLevel.class).getStartLevel();
-        replace(bundle, file + " cannot be uninstalled", bundle::uninstall);
-        if (previous == PreviousVersion.UNAVAILABLE) {
-            throw SkepException.state("BUNDLE_REFUSED", "the previous version is no longer available", "");
+        synchronized (reinstallLock) {
+            replace(bundle, file + " cannot be uninstalled", bundle::uninstall);
+            if (previous == PreviousVersion.UNAVAILABLE) {
+                throw SkepException.state("BUNDLE_REFUSED", "the previous version is no longer available", "");
+            }
+            try {
+                Bundle installed = context.installBundle(location, file.stream());
+                installed.adapt(BundleStartLevel.class).setStartLevel(startLevel);
+                return installed;
+            } catch (BundleException e) {
+                throw failure("the previous version cannot be restored", e);
+            }
         }
-        try {
-            Bundle installed = context.installBundle(location, file.stream());
-            installed.adapt(BundleStartLevel.class).setStartLevel(startLevel);
-            return installed;
-        } catch (BundleException e) {
-            throw failure("the previous version cannot be restored", e);
+    }
+
+    /** Applies the reader to each installed bundle. A bundle that is being rolled back counts as installed. */
+    <T> List<T> readBundles(Function<Bundle, T> reader) {
+        synchronized (reinstallLock) {
+            return Stream.of(context.getBundles())
+                    .flatMap(bundle -> BundleStates.unlessUninstalled(bundle, reader).stream())
+                    .toList();
         }
+    }
+
+    Optional<Bundle> find(String name) {
+        return readBundles(bundle -> bundle).stream()
+                .filter(bundle -> name.equals(bundle.getSymbolicName()))
+                .findFirst();
     }
 
     private void stopAndUninstall(Bundle bundle) {

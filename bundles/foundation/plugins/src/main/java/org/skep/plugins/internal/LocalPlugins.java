@@ -53,9 +53,7 @@ public final class LocalPlugins implements Plugins {
 
     @Override
     public List<BundleInfo> bundles() {
-        return Arrays.stream(context.getBundles())
-                .flatMap(bundle -> BundleStates.unlessUninstalled(bundle, this::describe).stream())
-                .toList();
+        return installer.readBundles(this::describe);
     }
 
     private BundleInfo describe(Bundle bundle) {
@@ -206,9 +204,8 @@ public final class LocalPlugins implements Plugins {
                 return bundle;
             }
         }
-        return Arrays.stream(context.getBundles())
-                .filter(bundle -> idOrName.equals(bundle.getSymbolicName()))
-                .findFirst()
+        return installer
+                .find(idOrName)
                 .orElseThrow(() -> SkepException.user(
                         "BUNDLE_UNKNOWN", "no such bundle: " + idOrName, "bundle ls shows IDs and names"));
     }

@@ -1,7 +1,6 @@
 package org.skep.plugins.internal;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +21,6 @@ import org.skep.plugins.Plugins;
 @Component
 public final class LocalSwarmBundles implements SwarmBundles {
 
-    private final BundleContext context;
     private final BundleInstaller installer;
     private final BundlePlanner planner;
     private final BundleDiagnostics diagnostics;
@@ -42,7 +40,6 @@ public final class LocalSwarmBundles implements SwarmBundles {
             @Reference NodeConfig config,
             @Reference BundleInstaller installer,
             @Reference BundleDiagnostics diagnostics) {
-        this.context = context;
         this.installer = installer;
         planner = new BundlePlanner(context, installer);
         this.diagnostics = diagnostics;
@@ -63,7 +60,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
      * @return the installed bundle with the same symbolic name, if any
      */
     private Optional<Bundle> validate(BundleFile file) {
-        Optional<Bundle> existing = find(file.name());
+        Optional<Bundle> existing = installer.find(file.name());
         if (existing.isEmpty()) {
             planner.planInstall(file);
         } else if (files.isSwarmPlugin(existing.get())) {
@@ -81,17 +78,11 @@ public final class LocalSwarmBundles implements SwarmBundles {
         return existing;
     }
 
-    private Optional<Bundle> find(String name) {
-        return Arrays.stream(context.getBundles())
-                .filter(bundle -> name.equals(bundle.getSymbolicName()))
-                .findFirst();
-    }
-
     /** Returns the state of each installed swarm plug-in, by symbolic name. */
     @Override
     public Map<String, State> present() {
         Map<String, State> states = new TreeMap<>();
-        for (Bundle bundle : context.getBundles()) {
+        for (Bundle bundle : installer.readBundles(installed -> installed)) {
             if (files.isSwarmPlugin(bundle)) {
                 BundleStates.unlessUninstalled(bundle, this::state)
                         .ifPresent(state -> states.put(bundle.getSymbolicName(), state));
@@ -130,7 +121,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
         FailedUpdate previousFailure = failedUpdates.get(file.name());
         if (previousFailure != null
                 && previousFailure.digest().equals(digest)
-                && (find(file.name()).isPresent() || installer.isBlocked(file.name()))) {
+                && (installer.find(file.name()).isPresent() || installer.isBlocked(file.name()))) {
             throw previousFailure.reason();
         }
         Optional<Bundle> existing = installer.locked(() -> validate(file));
@@ -189,7 +180,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
 
     @Override
     public void remove(String name) throws InterruptedException {
-        Optional<Bundle> existing = find(name).filter(files::isSwarmPlugin);
+        Optional<Bundle> existing = installer.find(name).filter(files::isSwarmPlugin);
         if (existing.isPresent()) {
             planner.planUninstall(existing.get());
             files.delete(name);

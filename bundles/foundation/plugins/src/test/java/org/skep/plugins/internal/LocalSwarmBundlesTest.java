@@ -3,12 +3,19 @@ package org.skep.plugins.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +117,41 @@ class LocalSwarmBundlesTest {
         assertThatThrownBy(() -> bundles.bring("two", next))
                 .isInstanceOf(SkepException.class)
                 .isNotSameAs(first);
+    }
+
+    @Test
+    void bundleStaysListedDuringTheRollbackOfABlockedStart() throws Exception {
+        bundles.bring("one", jar("1.0.0"));
+        CompletableFuture<Void> endOfTest = new CompletableFuture<>();
+        FutureTask<List<BundleInfo>> listing = new FutureTask<>(plugins::bundles);
+        FutureTask<?> lookup = new FutureTask<>(() -> plugins.diagnose(Optional.of("a")));
+        AtomicBoolean blocked = new AtomicBoolean();
+        framework.context().addBundleListener((SynchronousBundleListener) event -> {
+            if (event.getType() == BundleEvent.STARTED && !blocked.getAndSet(true)) {
+                endOfTest.join();
+            } else if (event.getType() == BundleEvent.UNINSTALLED && blocked.get()) {
+                runUntilDoneOrWaiting(listing);
+                runUntilDoneOrWaiting(lookup);
+            }
+        });
+
+        try {
+            assertThatThrownBy(() -> bundles.bring("two", jar("2.0.0"), Plugins.START_TIMEOUT, blocked::get))
+                    .hasMessageEndingWith("no longer requested");
+        } finally {
+            endOfTest.complete(null);
+        }
+
+        assertThat(listing.get(1, TimeUnit.MINUTES))
+                .extracting(BundleInfo::name)
+                .contains("a");
+        assertThat(lookup).succeedsWithin(1, TimeUnit.MINUTES);
+    }
+
+    private static void runUntilDoneOrWaiting(Runnable task) {
+        Thread thread = new Thread(task);
+        thread.start();
+        await().until(() -> thread.getState() != Thread.State.RUNNABLE);
     }
 
     @Test
