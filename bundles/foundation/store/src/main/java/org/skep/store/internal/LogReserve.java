@@ -50,7 +50,7 @@ final class LogReserve {
                     || before instanceof Task old && old.getStatus().getState() == TaskState.ASSIGNED;
         }
         if (before instanceof Node old && after instanceof Node node) {
-            return old.getSpec().getAnnotations().equals(node.getSpec().getAnnotations());
+            return old.getSpec().equals(node.getSpec());
         }
         if (before instanceof Service old && after instanceof Service service) {
             return old.getSpec().equals(service.getSpec());

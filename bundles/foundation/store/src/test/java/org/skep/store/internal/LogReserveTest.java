@@ -7,6 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.skep.protocol.Config;
 import org.skep.protocol.Node;
+import org.skep.protocol.NodeRole;
+import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
@@ -59,6 +61,17 @@ class LogReserveTest {
                 .isTrue();
         assertThat(mayUseReserve(change(task(TaskState.PENDING), task(TaskState.ASSIGNED))))
                 .isFalse();
+    }
+
+    @Test
+    void nodesAreNeitherPromotedNorDrained() {
+        Node.Builder promoted = Node.newBuilder();
+        promoted.getSpecBuilder().setDesiredRole(NodeRole.NODE_ROLE_MANAGER);
+        Node.Builder drained = Node.newBuilder();
+        drained.getSpecBuilder().setAvailability(NodeSpec.Availability.DRAIN);
+
+        assertThat(List.of(promoted.build(), drained.build()))
+                .noneMatch(node -> mayUseReserve(change(Node.getDefaultInstance(), node)));
     }
 
     @Test
