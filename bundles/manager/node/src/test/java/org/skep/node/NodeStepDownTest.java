@@ -25,7 +25,9 @@ import org.skep.pki.RootRotation;
 import org.skep.pki.RootSignatures;
 import org.skep.pki.UnlockKey;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.Meta;
 import org.skep.protocol.RootCA;
+import org.skep.protocol.Times;
 import org.skep.protocol.generation.GenerationsGrpc;
 import org.skep.protocol.generation.SignedGeneration;
 import org.skep.protocol.generation.SupersedeResponse;
@@ -104,6 +106,18 @@ class NodeStepDownTest extends LocalNodeFixture {
 
         Path file = awaitSteppedDown();
         assertHasState(file, Files.readString(KeptStateFiles.passphraseFile(file)));
+    }
+
+    @Test
+    void fileNameHasTheTimeOfTheLastChange() throws Exception {
+        Instant changed = Instant.parse("2026-01-02T03:04:05.678Z");
+        logged = logged.toBuilder()
+                .setMeta(Meta.newBuilder().setUpdatedAt(Times.timestamp(changed)))
+                .build();
+
+        passOn(root);
+
+        assertThat(awaitSteppedDown()).hasFileName("superseded-20260102T030405.678Z.backup");
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.skep.store.backup;
 
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.stream.Stream;
 import org.skep.protocol.store.ObjectChange;
 import org.skep.store.StoredLog;
@@ -30,6 +31,11 @@ public final class Inventory {
      */
     public static ObjectChange compact(ObjectChange createChange) {
         return TaskInterner.intern(createChange);
+    }
+
+    /** Returns when an object of the view was last created or updated. */
+    public static Instant lastChange(View view) {
+        return ((StoreState) view).lastChange();
     }
 
     /** Returns the state at the end of the log. */

@@ -5,11 +5,14 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.Timestamp;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.skep.protocol.Meta;
+import org.skep.protocol.Times;
 import org.skep.protocol.Version;
 import org.skep.protocol.store.ChangeAction;
 import org.skep.protocol.store.ObjectChange;
@@ -53,6 +56,15 @@ public record StoreState(long index, long base, String proposer, long sequence, 
                 return change.build();
             });
         });
+    }
+
+    /** Returns when an object was last created or updated. */
+    public Instant lastChange() {
+        return Arrays.stream(Kind.values())
+                .flatMap(kind -> tables.of(kind).all().stream().map(KindDescriptors.of(kind)::metaOf))
+                .map(meta -> Times.instant(meta.getUpdatedAt()))
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.EPOCH);
     }
 
     static TransactionHeader header(byte[] entry) throws InvalidProtocolBufferException {

@@ -2,7 +2,6 @@ package org.skep.node.split;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -142,9 +141,8 @@ public final class ManagerStepDown {
     }
 
     private void keepState() throws IOException {
-        Instant now = Instant.now();
         if (!files.isMarked()) {
-            files.mark(now);
+            files.mark();
         }
         // The store can lack acknowledged changes after a restart, so read the log.
         StoredLog log = Optional.ofNullable(storedLog.get())
@@ -154,7 +152,8 @@ public final class ManagerStepDown {
                         "see \"bundle diag\""));
         View objects = Inventory.replay(log);
         if (objects.cluster().isPresent()) {
-            Path file = files.write(new Backup(now, config.hostname(), config.version(), objects));
+            Path file = files.write(
+                    new Backup(Inventory.lastChange(objects), config.hostname(), config.version(), objects));
             LOG.warn("Kept the state of this manager in {}, which 'swarm restore' can read", file);
         }
     }

@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
@@ -19,8 +18,9 @@ import org.skep.store.backup.BackupFile;
 import org.skep.store.backup.Passphrase;
 
 /**
- * The files of a manager that steps down. A marker exists until the node has a worker certificate, and contains the name
- * of the backup, so that an interrupted attempt leaves no second backup. Skep never deletes a backup.
+ * The files of a manager that steps down. A marker exists until the node has a worker certificate. A backup is named
+ * for the last change of its state, so the latest name among all managers has the latest state.
+ * Skep never deletes a backup.
  */
 public record KeptStateFiles(Path directory) {
 
@@ -28,7 +28,7 @@ public record KeptStateFiles(Path directory) {
     private static final String BACKUP_SUFFIX = ".backup";
     private static final int PASSPHRASE_BYTES = 32;
     private static final DateTimeFormatter TIME_FORMAT =
-            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
 
     private Path marker() {
         return directory.resolve("stepping-down");
@@ -38,9 +38,8 @@ public record KeptStateFiles(Path directory) {
         return Files.exists(marker());
     }
 
-    public void mark(Instant now) throws IOException {
-        String name = PREFIX + TIME_FORMAT.format(now) + BACKUP_SUFFIX;
-        DurableFile.write(marker(), name.getBytes(StandardCharsets.UTF_8));
+    public void mark() throws IOException {
+        DurableFile.write(marker(), new byte[0]);
     }
 
     public void unmark() throws IOException {
@@ -54,7 +53,7 @@ public record KeptStateFiles(Path directory) {
      * otherwise by a key in the state directory.
      */
     public Path write(Backup backup) throws IOException {
-        Path file = directory.resolve(Files.readString(marker()));
+        Path file = directory.resolve(PREFIX + TIME_FORMAT.format(backup.madeAt()) + BACKUP_SUFFIX);
         Optional<String> unlockKey = UnlockKey.of(backup.cluster()).map(UnlockKey::text);
         String passphrase = unlockKey.orElseGet(KeptStateFiles::randomPassphrase);
         if (unlockKey.isEmpty()) {

@@ -3,7 +3,6 @@ package org.skep.node.state;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
@@ -139,7 +138,7 @@ public final class NodeState {
     public void beginStepDown() {
         steppingDown = true;
         try {
-            files.keptState().mark(Instant.now());
+            files.keptState().mark();
         } catch (IOException e) {
             LOG.warn("Cannot record that this manager steps down: {}", IoReasons.of(e));
         }
