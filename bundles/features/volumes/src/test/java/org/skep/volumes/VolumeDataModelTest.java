@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.control.server.ManagerFixture;
@@ -76,7 +77,8 @@ class VolumeDataModelTest {
                         "start-empty",
                         "use-node",
                         "volume rm",
-                        "swarm restore");
+                        "swarm restore",
+                        "force-new-cluster");
     }
 
     private static final class Model implements SimulatedHosts.Observer, AutoCloseable {
@@ -148,7 +150,7 @@ class VolumeDataModelTest {
 
         /** @return whether a running task must still run afterwards */
         private boolean act(String node) {
-            switch (random.nextInt(20)) {
+            switch (random.nextInt(21)) {
                 case 0, 1 -> run("deploy", this::deploy);
                 case 2 -> run("remove", () -> swarm.services.remove("db"));
                 case 3 -> {
@@ -193,7 +195,7 @@ class VolumeDataModelTest {
                 }
                 case 14 -> removeVolume();
                 case 15 -> swarmBackup();
-                case 16 -> swarmRestore();
+                case 16 -> returnToBackup("swarm restore", swarm::restore);
                 case 17 -> {
                     log.add("power off " + node);
                     swarm.setPower(node, false);
@@ -204,6 +206,7 @@ class VolumeDataModelTest {
                             .filter(each -> !swarm.hosts.hosts.get(each).up)
                             .forEach(each -> swarm.setPower(each, true));
                 }
+                case 19 -> returnToBackup("force-new-cluster", swarm::forceNewCluster);
                 default -> {
                     log.add("leader change");
                     swarm.changeLeader();
@@ -320,12 +323,12 @@ class VolumeDataModelTest {
             }
         }
 
-        private void swarmRestore() {
+        private void returnToBackup(String name, Consumer<View> command) {
             if (!swarmBackups.isEmpty()) {
                 int number = random.nextInt(swarmBackups.size());
-                log.add("swarm restore " + number);
-                swarm.restore(swarmBackups.get(number));
-                succeeded.add("swarm restore");
+                log.add(name + " " + number);
+                command.accept(swarmBackups.get(number));
+                succeeded.add(name);
                 recordsLost = true;
             }
         }

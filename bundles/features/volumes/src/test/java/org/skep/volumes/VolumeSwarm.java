@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.skep.allocator.Allocator;
 import org.skep.api.node.Endpoint;
 import org.skep.api.node.SwarmMembership;
@@ -22,6 +23,7 @@ import org.skep.control.server.volume.VolumeController;
 import org.skep.control.server.volume.VolumeOperations;
 import org.skep.control.testing.FakeConsensus;
 import org.skep.node.join.RestoredClusterState;
+import org.skep.node.lifecycle.ForcedClusterState;
 import org.skep.node.state.AddressConfig;
 import org.skep.node.state.NodeRecord;
 import org.skep.orchestrator.Orchestrator;
@@ -39,6 +41,7 @@ import org.skep.protocol.SecretSpec;
 import org.skep.protocol.Volume;
 import org.skep.protocol.volume.VolumeBackupRun;
 import org.skep.scheduler.Scheduler;
+import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.backup.Backup;
 import org.skep.store.testing.ManualLoops;
@@ -54,6 +57,8 @@ final class VolumeSwarm implements AutoCloseable {
 
     static final List<String> NODES = List.of("host1", "host2", "host3");
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final NodeRecord MANAGER = NodeRecord.creating(
+            "manager", "cluster", new AddressConfig("", new Endpoint("127.0.0.1", 2377), "", "", false));
 
     final ManualLoops loops = new ManualLoops();
     final SimulatedHosts hosts;
@@ -160,17 +165,32 @@ final class VolumeSwarm implements AutoCloseable {
 
     /** Replaces the managers with a new manager that has the state of the backup and runs no tasks. */
     void restore(View backup) {
+        replaceState(backup, tx -> {});
+    }
+
+    /** Forces a new cluster on a manager that has missed all changes since the given state. */
+    void forceNewCluster(View earlier) {
+        replaceState(earlier, tx -> {
+            for (Volume volume : earlier.volumes().all()) {
+                Volume stored = tx.volumes().get(volume.getId()).orElseThrow();
+                tx.update(volume.toBuilder().setMeta(stored.getMeta()).build());
+            }
+            new ForcedClusterState(MANAGER).apply(tx);
+        });
+    }
+
+    private void replaceState(View state, Consumer<Transaction> beforeLeaderStarts) {
         stopLeader();
-        Endpoint address = new Endpoint("127.0.0.1", 2377);
         List<Message> objects = new RestoredClusterState(
-                        NodeRecord.creating("manager", "cluster", new AddressConfig("", address, "", "", false)),
+                        MANAGER,
                         "manager",
-                        new Backup(loops.now(), "manager", "", backup),
+                        new Backup(loops.now(), "manager", "", state),
                         Certificate.getDefaultInstance())
                 .objects();
         store.close();
         store = new TestStore(loops.clock());
         store.write(tx -> objects.stream().skip(1).forEach(tx::create));
+        store.write(beforeLeaderStarts);
         manager.bindStore(store);
         startLeader();
         loops.settle();

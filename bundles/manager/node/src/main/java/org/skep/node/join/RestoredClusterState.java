@@ -17,15 +17,13 @@ import org.skep.protocol.Task;
 import org.skep.protocol.Times;
 import org.skep.protocol.Version;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.extension.PluginResources;
-import org.skep.protocol.volume.PendingRestore;
 import org.skep.protocol.volume.SnapshotHold;
-import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.store.backup.Backup;
+import org.skep.store.volume.UnverifiedVolumes;
 
 /**
  * The objects of a swarm that is restored from a backup. The former managers are demoted. Workers that reconnect keep
@@ -57,7 +55,7 @@ public record RestoredClusterState(NodeRecord self, String hostname, Backup back
         objects.add(InitialClusterState.manager(self, hostname, NodeSpec.Availability.ACTIVE, certificate));
         backupView.nodes().all().forEach(node -> objects.add(awaitingReconnect(demoteIfManager(node))));
         objects.addAll(backupView.networks().all());
-        backupView.volumes().all().forEach(volume -> objects.add(withoutOperations(volume)));
+        backupView.volumes().all().forEach(volume -> objects.add(UnverifiedVolumes.mark(withoutRuns(volume))));
         objects.addAll(backupView.secrets().all());
         objects.addAll(backupView.configs().all());
         for (Service service : backupView.services().all()) {
@@ -83,32 +81,13 @@ public record RestoredClusterState(NodeRecord self, String hostname, Backup back
         return objects;
     }
 
-    /**
-     * The data may have moved since the backup, so the nodes are searched again. A move that was in progress may have
-     * ended either way, so none of its data may be deleted as a leftover.
-     */
-    private static Volume withoutOperations(Volume volume) {
-        Volume.Builder changed = volume.toBuilder().clearLock().clearMove();
-        if (volume.hasPendingRestore() && volume.getLocationsCount() == 0) {
-            // The chosen node may have received newer data since.
-            changed.getPendingRestoreBuilder().getSelectionBuilder().clearNode().clearOverwrite();
-        } else if (VolumeLocations.isTracked(volume)) {
-            if (volume.hasPendingRestore()) {
-                changed.setPendingRestore(
-                        PendingRestore.newBuilder()
-                                .setObstacle(
-                                        "the backup of the swarm was taken during a restore; choose the data with \"volume restore\" or \"volume update --use-node\""));
-            }
-            changed.setSearched(false).setRestored(true);
-        }
-        if (changed.hasBackup()) {
-            // A restore that was queued at the time of the backup must not replace the data again.
-            changed.getBackupBuilder().clearRuns();
-        }
-        changed.getLocationsBuilderList().stream()
-                .filter(location -> VolumeLocations.isLeftover(location.build()))
-                .forEach(location -> location.setState(VolumeLocation.State.OUTDATED));
-        return changed.build();
+    /** Earlier runs must not count as attempts of the restored swarm. */
+    private static Volume withoutRuns(Volume volume) {
+        return volume.hasBackup()
+                ? volume.toBuilder()
+                        .setBackup(volume.getBackup().toBuilder().clearRuns())
+                        .build()
+                : volume;
     }
 
     /** Stops the runs of a scheduled job. A run may have ended since the backup, and must not be repeated. */

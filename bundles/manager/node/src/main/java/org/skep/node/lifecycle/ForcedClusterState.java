@@ -10,6 +10,7 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Peer;
 import org.skep.store.Transaction;
+import org.skep.store.volume.UnverifiedVolumes;
 
 /** The store changes for {@code --force-new-cluster}, which make this node the only manager. */
 public record ForcedClusterState(NodeRecord self) {
@@ -17,13 +18,15 @@ public record ForcedClusterState(NodeRecord self) {
     private static final String DEMOTION_MESSAGE = "demoted by swarm init --force-new-cluster";
 
     /** Demotes the other managers and marks them down. A demoted manager that returns continues as a worker. */
-    void apply(Transaction tx) {
+    public void apply(Transaction tx) {
         List<Node> managers = tx.nodes().all().stream()
                 .filter(node -> isManager(node) || node.getId().equals(self.nodeId()))
                 .toList();
         tx.cluster().ifPresent(cluster -> tx.update(withFormerManagers(cluster, managers)));
         managers.forEach(node -> tx.update(
                 node.getId().equals(self.nodeId()) ? toSoleManager(node) : toDownWorker(node, DEMOTION_MESSAGE)));
+        // The other managers may have moved data, or may still do so.
+        List.copyOf(tx.volumes().all()).forEach(volume -> tx.update(UnverifiedVolumes.mark(volume)));
     }
 
     /** Records the addresses at which the nodes look for managers that continue as a second swarm. */

@@ -394,7 +394,8 @@ public final class DataPlacement {
         }
         return volume.getRestored() || volume.getUndecided()
                 ? Optional.of(
-                        "the swarm was restored from a backup, and another node may have newer data of volume " + name)
+                        "the swarm was restored or forced to a new cluster, and another node may have newer data of volume "
+                                + name)
                 : Optional.empty();
     }
 
