@@ -16,6 +16,8 @@ import org.skep.control.server.MethodBindings;
 import org.skep.control.server.stack.StackMembers;
 import org.skep.control.server.stack.StackOperations;
 import org.skep.protocol.Cluster;
+import org.skep.protocol.Names;
+import org.skep.protocol.Volume;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.ObjectList;
 import org.skep.protocol.control.RestoreObjectsRequest;
@@ -29,6 +31,8 @@ import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.backup.Inventory;
+import org.skep.store.volume.UnverifiedVolumes;
+import org.skep.store.volume.VolumeLease;
 
 /** Exports the cluster state for backups and restores objects from a backup. */
 @Component
@@ -66,9 +70,21 @@ public final class BackupOperations implements ControlMethods {
         return stacks.restore(new StackMembers(stack, backup), request.getBy(), request.getDryRun(), tx -> {
             if (stack.equals(StackMembers.ANY_STACK)) {
                 missingStackRevisions(tx, backup).forEach(tx::create);
+                backup.volumes().all().forEach(volume -> restoreLocations(tx, volume));
             }
             return restoreResources(tx, backup);
         });
+    }
+
+    /** Without a location, a task would start on an empty volume if the node with the data cannot be searched. */
+    private static void restoreLocations(Transaction tx, Volume saved) {
+        tx.volumes()
+                .named(Names.of(saved))
+                .filter(volume -> volume.getLocationsCount() == 0 && saved.getLocationsCount() > 0)
+                .filter(volume -> VolumeLease.isIdle(volume) && !volume.hasPendingRestore())
+                .ifPresent(volume -> tx.update(UnverifiedVolumes.mark(volume.toBuilder()
+                        .addAllLocations(saved.getLocationsList())
+                        .build())));
     }
 
     /** Creates only missing resources, because an older value could make a plug-in repeat an action. */

@@ -32,6 +32,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.RestoreObjectsRequest;
 import org.skep.protocol.stack.StackChange;
+import org.skep.protocol.volume.VolumeLocation;
 import org.skep.store.Kind;
 import org.skep.store.backup.Inventory;
 
@@ -142,6 +143,28 @@ class BackupOperationsTest {
         assertThat(restore(false)).containsExactly("UPDATE service web");
         assertThat(service().getSpec().getTask().getContainer().getImage()).isEqualTo("nginx:1.27");
         assertThat(services.history("web")).hasSize(3);
+    }
+
+    @Test
+    void volumeGetsTheLocationsOfTheBackupOnlyIfItHasNone() {
+        ValidatingVolumeDriver.bind(manager);
+        Volume.Builder saved = backup.addObjectsBuilder().getVolumeBuilder().setId("v");
+        saved.getSpecBuilder().getAnnotationsBuilder().setName("data");
+        saved.addLocationsBuilder().setNodeId("removed");
+        saved.addLocationsBuilder().setNodeId("destination").setState(VolumeLocation.State.INCOMPLETE);
+
+        restore(false);
+
+        Volume restored = manager.store.view().volumes().named("data").orElseThrow();
+        assertThat(restored.getLocationsList())
+                .extracting(location -> location.getNodeId() + " " + location.getState())
+                .containsExactly("removed CURRENT", "destination OUTDATED");
+        assertThat(restored.getRestored()).as("the nodes are searched again").isTrue();
+
+        saved.getLocationsBuilder(0).setNodeId("other");
+        restore(false);
+
+        assertThat(manager.store.view().volumes().named("data")).contains(restored);
     }
 
     @Test
