@@ -33,6 +33,9 @@ public final class SplitResolver {
         /** Returns the report of this node, or empty unless the node runs Raft. */
         Optional<GenerationReport> ownReport();
 
+        /** Returns the addresses that the known managers had before their latest changes. */
+        Set<Endpoint> previousManagers();
+
         /** Returns the reports of the managers that respond. */
         Map<Endpoint, GenerationReport> query(Set<Endpoint> managers) throws InterruptedException;
 
@@ -53,6 +56,7 @@ public final class SplitResolver {
     private final Set<Endpoint> oldSide = new HashSet<>();
     private List<Manager> newSide = List.of();
     private int followUpRounds;
+    private Generation latestSeen = Generation.NONE;
 
     public SplitResolver(Node node, KnownManagers knownManagers) {
         this.node = node;
@@ -83,6 +87,7 @@ public final class SplitResolver {
 
         List<GenerationReport> all = new ArrayList<>(reports.values());
         own.ifPresent(all::add);
+        all.stream().filter(this::isLatestForced).forEach(report -> latestSeen = report.generation());
         Optional<GenerationReport> latest = all.stream()
                 .filter(report -> all.stream().anyMatch(report::supersedes))
                 .filter(report -> all.stream().noneMatch(other -> other.supersedes(report)))
@@ -97,7 +102,28 @@ public final class SplitResolver {
             });
             all.stream().filter(winner::supersedes).forEach(report -> superseded.addAll(addresses(report.managers())));
             resolve(winner, superseded, ownSide.stream().anyMatch(winner::supersedes));
+        } else if (own.isEmpty() && Collections.disjoint(upToDate, known)) {
+            findForcedSide();
         }
+    }
+
+    /** No known manager responds. If those managers have stepped down, the forced manager is a previous manager. */
+    private void findForcedSide() throws InterruptedException {
+        for (GenerationReport report : node.query(node.previousManagers()).values()) {
+            if (isLatestForced(report)) {
+                addKnownManagers(report.managers());
+            }
+        }
+    }
+
+    private void addKnownManagers(List<Manager> managers) {
+        knownManagers.update(Stream.concat(knownManagers.all().stream(), managers.stream())
+                .distinct()
+                .toList());
+    }
+
+    private boolean isLatestForced(GenerationReport report) {
+        return report.generation().isForced() && !latestSeen.supersedes(report.generation());
     }
 
     /** Handles a report that another node has passed on, and whose signature is valid. */
@@ -129,6 +155,7 @@ public final class SplitResolver {
             knownManagers.update(winner.managers());
             node.stepDown(winner.generation());
         }
+        latestSeen = winner.generation();
         newSide = winner.managers();
         oldSide.addAll(superseded);
         oldSide.removeAll(addresses(newSide));
@@ -146,7 +173,7 @@ public final class SplitResolver {
         followUpRounds--;
         List<Manager> known = knownManagers.all();
         if (oldSide.containsAll(addresses(known)) && Collections.disjoint(known, newSide)) {
-            knownManagers.update(Stream.concat(known.stream(), newSide.stream()).toList());
+            addKnownManagers(newSide);
         }
     }
 

@@ -205,6 +205,12 @@ public final class SplitMonitor {
         }
 
         @Override
+        public Set<Endpoint> previousManagers() {
+            return Set.copyOf(
+                    lifecycle.state().member().map(NodeRecord::previousManagers).orElse(List.of()));
+        }
+
+        @Override
         public Map<Endpoint, GenerationReport> query(Set<Endpoint> managers) throws InterruptedException {
             return client.query(withoutSelf(managers), kept, managers.size());
         }

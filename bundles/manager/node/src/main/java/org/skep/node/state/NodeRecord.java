@@ -1,6 +1,8 @@
 package org.skep.node.state;
 
 import java.util.List;
+import java.util.stream.Stream;
+import org.skep.api.node.Endpoint;
 import org.skep.api.node.KnownManagers;
 import org.skep.api.node.ManagerStart;
 import org.skep.api.node.SwarmMembership;
@@ -13,6 +15,7 @@ import org.skep.api.node.SwarmMembership;
  * @param phase the progress of initializing, joining or leaving
  * @param start the bootstrap mode, if the node is a manager
  * @param managers the last known managers
+ * @param previousManagers the addresses that have left {@code managers}, latest first
  */
 public record NodeRecord(
         String nodeId,
@@ -20,7 +23,10 @@ public record NodeRecord(
         Phase phase,
         ManagerStart start,
         AddressConfig addresses,
-        List<KnownManagers.Manager> managers) {
+        List<KnownManagers.Manager> managers,
+        List<Endpoint> previousManagers) {
+
+    private static final int MAX_PREVIOUS_MANAGERS = 16;
 
     public enum Phase {
         /** {@code swarm init} has started but not finished. The next start deletes its state. */
@@ -34,6 +40,7 @@ public record NodeRecord(
 
     public NodeRecord {
         managers = List.copyOf(managers);
+        previousManagers = List.copyOf(previousManagers);
     }
 
     /**
@@ -46,16 +53,17 @@ public record NodeRecord(
                 Phase.CREATING,
                 ManagerStart.FOUND,
                 addresses,
-                List.of(new KnownManagers.Manager(nodeId, addresses.advertise())));
+                List.of(new KnownManagers.Manager(nodeId, addresses.advertise())),
+                List.of());
     }
 
     /** Returns the record of a node that joins a swarm and has no ID yet. */
     public static NodeRecord joining(AddressConfig addresses, KnownManagers.Manager manager) {
-        return new NodeRecord("", "", Phase.JOINING, ManagerStart.JOIN, addresses, List.of(manager));
+        return new NodeRecord("", "", Phase.JOINING, ManagerStart.JOIN, addresses, List.of(manager), List.of());
     }
 
     NodeRecord withPhase(Phase next) {
-        return new NodeRecord(nodeId, clusterId, next, start, addresses, managers);
+        return new NodeRecord(nodeId, clusterId, next, start, addresses, managers, previousManagers);
     }
 
     /**
@@ -63,19 +71,33 @@ public record NodeRecord(
      * starts from its stored Raft state.
      */
     public NodeRecord asMember(String assignedNodeId, String assignedClusterId) {
-        return new NodeRecord(assignedNodeId, assignedClusterId, Phase.MEMBER, ManagerStart.JOIN, addresses, managers);
+        return new NodeRecord(
+                assignedNodeId,
+                assignedClusterId,
+                Phase.MEMBER,
+                ManagerStart.JOIN,
+                addresses,
+                managers,
+                previousManagers);
     }
 
     public NodeRecord withStart(ManagerStart next) {
-        return new NodeRecord(nodeId, clusterId, phase, next, addresses, managers);
+        return new NodeRecord(nodeId, clusterId, phase, next, addresses, managers, previousManagers);
     }
 
     public NodeRecord withAddresses(AddressConfig next) {
-        return new NodeRecord(nodeId, clusterId, phase, start, next, managers);
+        return new NodeRecord(nodeId, clusterId, phase, start, next, managers, previousManagers);
     }
 
     public NodeRecord withManagers(List<KnownManagers.Manager> next) {
-        return new NodeRecord(nodeId, clusterId, phase, start, addresses, next);
+        List<Endpoint> previous = Stream.concat(
+                        managers.stream().map(KnownManagers.Manager::address), previousManagers.stream())
+                .filter(address ->
+                        next.stream().noneMatch(manager -> manager.address().equals(address)))
+                .distinct()
+                .limit(MAX_PREVIOUS_MANAGERS)
+                .toList();
+        return new NodeRecord(nodeId, clusterId, phase, start, addresses, next, previous);
     }
 
     boolean isInPhase(Phase other) {

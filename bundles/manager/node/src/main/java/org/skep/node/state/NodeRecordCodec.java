@@ -47,6 +47,11 @@ final class NodeRecordCodec {
                 out.writeEndObject();
             }
             out.writeEndArray();
+            out.writeArrayFieldStart("previousManagers");
+            for (Endpoint address : node.previousManagers()) {
+                out.writeString(address.toString());
+            }
+            out.writeEndArray();
             out.writeEndObject();
         }
         return text + "\n";
@@ -56,6 +61,7 @@ final class NodeRecordCodec {
     static NodeRecord read(String text) throws IOException {
         Map<String, String> fields = new HashMap<>();
         List<Manager> managers = new ArrayList<>();
+        List<Endpoint> previousManagers = new ArrayList<>();
         try (JsonParser in = JSON.createParser(text)) {
             expect(in.nextToken(), JsonToken.START_OBJECT);
             while (in.nextToken() == JsonToken.FIELD_NAME) {
@@ -65,13 +71,18 @@ final class NodeRecordCodec {
                         managers.add(manager(in));
                     }
                     expect(in.currentToken(), JsonToken.END_ARRAY);
+                } else if (in.isExpectedStartArrayToken() && name.equals("previousManagers")) {
+                    while (in.nextToken() == JsonToken.VALUE_STRING) {
+                        previousManagers.add(Endpoint.parse(in.getText(), Endpoint.MANAGER_PORT));
+                    }
+                    expect(in.currentToken(), JsonToken.END_ARRAY);
                 } else {
                     in.skipChildren();
                     fields.put(name, in.getValueAsString(""));
                 }
             }
             expect(in.currentToken(), JsonToken.END_OBJECT);
-            return record(fields, managers);
+            return record(fields, managers, previousManagers);
         } catch (com.fasterxml.jackson.core.JacksonException | IllegalArgumentException | SkepException e) {
             throw new IOException("it is damaged", e);
         }
@@ -88,7 +99,8 @@ final class NodeRecordCodec {
         return new Manager(value(fields, "nodeId"), Endpoint.parse(value(fields, "address"), Endpoint.MANAGER_PORT));
     }
 
-    private static NodeRecord record(Map<String, String> fields, List<Manager> managers) throws IOException {
+    private static NodeRecord record(
+            Map<String, String> fields, List<Manager> managers, List<Endpoint> previousManagers) throws IOException {
         String version = fields.getOrDefault("version", "1");
         if (!version.equals(Integer.toString(VERSION))) {
             throw new IOException(
@@ -106,7 +118,8 @@ final class NodeRecordCodec {
                         value(fields, "dataPath"),
                         // absent in records of earlier versions, which had no NAT support
                         Boolean.parseBoolean(fields.get("advertiseTranslated"))),
-                managers);
+                managers,
+                previousManagers);
     }
 
     private static String value(Map<String, String> fields, String name) throws IOException {

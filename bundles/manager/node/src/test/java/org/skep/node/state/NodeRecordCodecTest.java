@@ -22,11 +22,20 @@ class NodeRecordCodecTest {
             new AddressConfig("eth0:2377", new Endpoint("fd00::1", 2377), "eth0", "eth1", true),
             List.of(
                     new Manager("a".repeat(25), new Endpoint("fd00::1", 2377)),
-                    new Manager("", new Endpoint("beta", 4000))));
+                    new Manager("", new Endpoint("beta", 4000))),
+            List.of(new Endpoint("fd00::2", 2377)));
 
     @Test
     void roundTripsRecord() throws IOException {
         assertThat(NodeRecordCodec.read(NodeRecordCodec.write(RECORD))).isEqualTo(RECORD);
+    }
+
+    @Test
+    void keepsTheAddressesOfManagersThatLeaveTheList() {
+        NodeRecord changed =
+                RECORD.withManagers(List.of(RECORD.self(), new Manager("c", new Endpoint("fd00::2", 2377))));
+
+        assertThat(changed.previousManagers()).containsExactly(new Endpoint("beta", 4000));
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.skep.raft.core;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ final class SimulatedNode implements SplitResolver.Node, KnownManagers {
     private Simulation side;
 
     private List<Manager> known = List.of();
+    private final Set<Endpoint> previousManagers = new HashSet<>();
     private final List<Manager> formerManagers = new ArrayList<>();
 
     /** The manager at the other end of this node's session, or null. */
@@ -86,7 +88,7 @@ final class SimulatedNode implements SplitResolver.Node, KnownManagers {
         side.host(id).crash();
         newSide.startForced(side.host(id), next.text());
         side = newSide;
-        known = List.of(manager(id));
+        update(List.of(manager(id)));
     }
 
     private Generation generation() {
@@ -102,7 +104,7 @@ final class SimulatedNode implements SplitResolver.Node, KnownManagers {
     void runRound() throws InterruptedException {
         if (on) {
             updateSession();
-            if (isManager()) {
+            if (isManager() || random.nextInt(4) == 0 && sessionManager == null) {
                 resolver.recheck();
             }
             resolver.run();
@@ -149,6 +151,11 @@ final class SimulatedNode implements SplitResolver.Node, KnownManagers {
     }
 
     @Override
+    public Set<Endpoint> previousManagers() {
+        return previousManagers;
+    }
+
+    @Override
     public Map<Endpoint, GenerationReport> query(Set<Endpoint> managers) {
         Map<Endpoint, GenerationReport> reports = new HashMap<>();
         respondingManagers(managers)
@@ -181,6 +188,8 @@ final class SimulatedNode implements SplitResolver.Node, KnownManagers {
     @Override
     public void update(List<Manager> managers) {
         if (!managers.isEmpty()) {
+            known.forEach(manager -> previousManagers.add(manager.address()));
+            managers.forEach(manager -> previousManagers.remove(manager.address()));
             known = managers;
         }
     }

@@ -133,6 +133,12 @@ final class SplitSimulation {
             assertThat(workers).as("nodes that went back").allMatch(node -> node.session() == winner);
             return oneSideRuns.getAsBoolean();
         });
+        nodes.stream().filter(node -> random.nextInt(4) == 0).forEach(node -> {
+            node.powerOff();
+            node.powerOn();
+        });
+        runUntil(
+                "all nodes are on the remaining side", () -> nodes.stream().allMatch(node -> node.session() == winner));
         awaitWrite(winner);
     }
 
