@@ -106,7 +106,8 @@ class LocalPluginsTest {
                 (proxy, method, arguments) -> method.getName().equals("getBundles")
                         ? bundles
                         : method.invoke(framework.context(), arguments));
-        return new LocalPlugins(context, framework.config(), framework.installer(), framework.diagnosis(), deployments);
+        BundleInstaller installer = new BundleInstaller(context, framework.diagnosis());
+        return new LocalPlugins(context, framework.config(), installer, framework.diagnosis(), deployments);
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
