@@ -23,7 +23,7 @@ import org.skep.ingress.route.Passwords;
 class HashedPasswordTest extends HaproxyFixture {
 
     private static final String PASSWORD = "pä ss";
-    private static final String BCRYPT = "$2b$10$abcdefghijklmnopqrstuucyz4EEcOCsaqY1pk9PfZJVylPsJi5.a";
+    private static final String BCRYPT = "$2b$05$abcdefghijklmnopqrstuuD6ftFuNdGQp5Ta0Zv1bz0bS1MrCSbrm";
 
     private final LoginChecker checker = new LoginChecker();
 
