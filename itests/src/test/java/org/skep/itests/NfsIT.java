@@ -23,6 +23,7 @@ import org.skep.itests.ProcessRunner.Result;
  * {@code plugins-volume-nfs/src/test/guest/run}) and the server runs outside.
  */
 @Requires({MOUNTS, TUN_DEVICE, IPROUTE, NFS, USER_MODE_LINUX})
+@LongTest
 class NfsIT {
 
     @Test

@@ -44,6 +44,7 @@ class PluginProjectIT {
     }
 
     @Test
+    @LongTest
     void newProjectsPassTheirTestsAndRun() throws IOException {
         for (String kind : KINDS) {
             skepInDirectory("plugin", "new", kind, "my-" + kind).expectSuccess();

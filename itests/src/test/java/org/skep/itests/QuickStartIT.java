@@ -62,6 +62,7 @@ class QuickStartIT {
 
     @Test
     @Requires({TMUX, SSH, CURL})
+    @LongTest
     void tourEndsAtPromptWithWorkingAddresses() {
         try (TmuxTerminal terminal = new TmuxTerminal(sandbox.root(), 200, 400, sandbox.command("./quickstart"))) {
             String screen = terminal.awaitScreen(Duration.ofMinutes(5), "\nswarm>|Removed the sandbox");
@@ -97,6 +98,7 @@ class QuickStartIT {
 
     @Test
     @Requires(RUNNING_ENGINE)
+    @LongTest
     void tourRunsContainersOnOneNodeAndRemovesThem() {
         String output = sandbox.run("./quickstart --runtime docker").expectSuccess();
 

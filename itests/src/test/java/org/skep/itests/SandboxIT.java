@@ -136,6 +136,7 @@ class SandboxIT {
 
     @Test
     @Requires({HAPROXY, CURL})
+    @LongTest
     void eachNodeServesRoutesOnItsOwnAddress() {
         int http = FreePort.next();
         sandbox.run("skep-sandbox start --nodes 2").expectSuccess();

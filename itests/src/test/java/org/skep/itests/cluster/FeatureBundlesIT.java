@@ -17,12 +17,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Program;
 import org.skep.api.testing.Requires;
 import org.skep.itests.Distribution;
+import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Stops the feature bundles of a running swarm in the middle of a volume's move, and starts them again. */
 @Requires(RSYNC)
+@LongTest
 class FeatureBundlesIT {
 
     /** The test uses {@code alerts} as a plug-in that has lost its host. */

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Requires;
+import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
@@ -32,6 +33,7 @@ import org.skep.itests.hosts.VirtualHosts;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Requires({BUILDX, REGISTRY, SKOPEO})
+@LongTest
 class ImagesIT {
     private static final String COMPOSE_FILE = """
             services:

@@ -8,12 +8,14 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests dual-stack and attachable networks on two managers with IPv6 addresses. */
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
+@LongTest
 class NetworkOptionsIT {
 
     @RegisterExtension

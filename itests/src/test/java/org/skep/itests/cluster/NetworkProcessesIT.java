@@ -6,12 +6,14 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.cluster.support.TrafficGenerator;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests published ports of a service whose tasks are containers on some hosts and processes on others. */
+@LongTest
 class NetworkProcessesIT {
 
     @RegisterExtension

@@ -8,11 +8,13 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.VirtualHosts;
 
 /** Tests encryption and firewalls between a manager and a worker. */
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
+@LongTest
 class NetworkSecurityIT {
 
     @RegisterExtension

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Requires;
+import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner.Result;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.cluster.support.TaskContainer;
@@ -28,6 +29,7 @@ import org.skep.itests.hosts.VirtualHosts;
  * A stack with two networks, a published port, health checks and a migration job on three hosts behind a router. If the machine
  * has older engines, each runs on one more host.
  */
+@LongTest
 class RoutedStackIT {
 
     private static final String STACK = """

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Program;
 import org.skep.api.testing.Requires;
+import org.skep.itests.LongTest;
 import org.skep.itests.ProcessRunner;
 import org.skep.itests.cluster.support.S3Server;
 import org.skep.itests.cluster.support.SwarmFixture;
@@ -25,6 +26,7 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Backs up an engine volume to S3, SFTP, REST and a directory, loses the volume's host, and restores the volume. */
 @Requires({RCLONE, RESTIC, SEAWEEDFS, SSHD})
+@LongTest
 class VolumeBackupsIT {
 
     @RegisterExtension

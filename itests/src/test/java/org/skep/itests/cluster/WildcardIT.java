@@ -15,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Requires;
+import org.skep.itests.LongTest;
 import org.skep.itests.cluster.support.PebbleServer;
 import org.skep.itests.cluster.support.SwarmFixture;
 import org.skep.itests.hosts.BackgroundProcess;
@@ -23,6 +24,7 @@ import org.skep.itests.hosts.VirtualHosts;
 
 /** Obtains a wildcard certificate from Pebble, with dynamic updates to Knot. */
 @Requires({HAPROXY, PEBBLE, OPENSSL, KNOT})
+@LongTest
 class WildcardIT {
 
     @RegisterExtension
