@@ -146,7 +146,7 @@ public record NodeVolumes(DriverRegistry drivers) {
                     "VOLUME_MISSING",
                     "the data of volume " + name + " was deleted on this node",
                     "restore a backup with \"volume restore " + name + "\", or run \"volume update " + name
-                            + " --start-empty\"");
+                            + " --start-empty\"; if another node has the data, use \"--use-node NODE\" instead");
         }
         if (required && data.getMarker().hasOutdatedAt()) {
             throw SkepException.state(

@@ -103,10 +103,12 @@ record FoundCopies(View view, String name, Map<String, VolumeReport> reports) {
                 }
             }
         }
-        boolean several = VolumeLocations.current(verified).size() > 1;
+        List<VolumeLocation> current = VolumeLocations.current(verified);
+        // The data may have moved to a host that has yet to join.
+        boolean missing = !current.isEmpty() && current.stream().allMatch(VolumeLocations::isUnusable);
         return verified.toBuilder()
-                .setUndecided(several && (volume.getUndecided() || !others.isEmpty()))
-                .setRestored(!allHostsAnswered())
+                .setUndecided(current.size() > 1 && (volume.getUndecided() || !others.isEmpty()))
+                .setRestored(missing || !allHostsAnswered())
                 .build();
     }
 
