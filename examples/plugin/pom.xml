@@ -10,6 +10,8 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- Makes the jar reproducible -->
+    <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
     <!-- The version of Skep to build for -->
     <skep.version>0.5.0</skep.version>
     <osgi.component.version>1.5.1</osgi.component.version>
