@@ -3,10 +3,12 @@ package org.skep.store.internal;
 import com.google.protobuf.Message;
 import java.util.List;
 import org.skep.protocol.Node;
+import org.skep.protocol.NodeRole;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
+import org.skep.protocol.store.ObjectChange;
 import org.skep.store.Change;
 
 /**
@@ -19,6 +21,18 @@ final class LogReserve {
     static final long BYTES = 2L << 20;
 
     private LogReserve() {}
+
+    /**
+     * Returns the space that must remain after a transaction. A second manager ends the reserve, so the disk must then
+     * have more space than the log has already allocated.
+     */
+    static long bytesRequiredBy(List<ObjectChange> changes) {
+        boolean addsManager = changes.stream()
+                .map(ObjectChange::getNode)
+                .anyMatch(node ->
+                        node.getSpec().getDesiredRole() == NodeRole.NODE_ROLE_MANAGER && !node.hasManagerStatus());
+        return addsManager ? 2 * BYTES : BYTES;
+    }
 
     static boolean isAvailableTo(List<Change> changes) {
         return changes.stream().anyMatch(LogReserve::freesSpace)

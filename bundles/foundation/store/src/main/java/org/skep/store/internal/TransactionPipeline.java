@@ -182,7 +182,7 @@ final class TransactionPipeline {
 
     private void reserveSpace(Proposal proposal, int bytes) {
         try {
-            proposer.reserve(bytes + LogReserve.BYTES);
+            proposer.reserve(bytes + LogReserve.bytesRequiredBy(proposal.changes));
         } catch (SkepException e) {
             List<Change> changes = new ArrayList<>();
             proposal.addChanges(speculativeTables, changes);

@@ -23,6 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.SkepException;
 import org.skep.protocol.Config;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeRole;
 import org.skep.protocol.Service;
 import org.skep.store.Change;
 import org.skep.store.Changes;
@@ -42,6 +44,14 @@ class TransactionPipelineTest {
         private final Deque<Entry> entries = new ArrayDeque<>();
         private final List<byte[]> applied = new ArrayList<>();
         private long index;
+        private long availableBytes = Long.MAX_VALUE;
+
+        @Override
+        public void reserve(long bytes) {
+            if (bytes > availableBytes) {
+                throw SkepException.resource("LOG_UNWRITABLE", "No space left on device", "", null);
+            }
+        }
 
         @Override
         public CompletionStage<Long> propose(byte[] entry) {
@@ -107,6 +117,25 @@ class TransactionPipelineTest {
         assertThat(write).isCompletedExceptionally();
         assertThatThrownBy(write::join).cause().isInstanceOfSatisfying(SkepException.class, e -> assertThat(e.code())
                 .isEqualTo(code));
+    }
+
+    @Test
+    void promotionFailsOnAFullDiskAlthoughSmallEntriesStillFit() {
+        log.availableBytes = LogReserve.BYTES + 100_000;
+        store.updateAsync(tx -> {
+            tx.create(Node.newBuilder().setId("worker").build());
+            return null;
+        });
+
+        CompletionStage<Void> promotion = store.updateAsync(tx -> {
+            Node.Builder node = tx.nodes().get("worker").orElseThrow().toBuilder();
+            node.getSpecBuilder().setDesiredRole(NodeRole.NODE_ROLE_MANAGER);
+            tx.update(node.build());
+            return null;
+        });
+
+        assertFailed(promotion.toCompletableFuture(), "LOG_UNWRITABLE");
+        assertThat(log.entries).hasSize(1);
     }
 
     @Test
