@@ -102,8 +102,13 @@ class GrowthIT {
         run(IntStream.range(from, to)
                 .mapToObj(n -> stack.replace("@N@", Integer.toString(n)))
                 .collect(Collectors.joining()));
+        awaitRelease("app" + (to - 1));
+    }
+
+    /** The leader checks an unfinished release on a timer, which would add to the counts of later commands. */
+    private void awaitRelease(String stack) {
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> run("stack history app" + (to - 1)).contains("Succeeded"));
+                .until(() -> run("stack history " + stack).contains("Succeeded"));
     }
 
     /** Runs all commands, because they depend on each other, and returns the reads of the selected commands. */
@@ -121,6 +126,9 @@ class GrowthIT {
                     reads.put(line, measure(file.getKey(), command));
                 } else {
                     runAs(file.getKey(), command);
+                }
+                if (file.getKey().equals("ci") && line.startsWith("stack deploy")) {
+                    awaitRelease("mine");
                 }
             }
         }
