@@ -70,6 +70,17 @@ class SandboxIT {
     }
 
     @Test
+    void stoppedSandboxKeepsItsAddresses() throws IOException {
+        sandbox.run("skep-sandbox start --nodes 1; skep-sandbox kill node1").expectSuccess();
+
+        try (Sandbox other = new Sandbox()) {
+            other.run("skep-sandbox start --nodes 1").expectSuccess();
+
+            assertThat(other.address("node1")).isNotEqualTo(sandbox.address("node1"));
+        }
+    }
+
+    @Test
     void removalCleansUpAfterKilledStart() throws Exception {
         Process start = new ProcessBuilder(sandbox.command("exec skep-sandbox start --nodes 2")).start();
         await().atMost(TIMEOUT).until(() -> Files.exists(sandbox.directory().resolve("node2/lock")));
