@@ -1,10 +1,12 @@
 package org.skep.itests.cluster.support;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,10 @@ import org.skep.itests.cluster.support.RegisterOperation.Kind;
 /**
  * Checks whether a history of register operations is linearizable: whether the operations can be ordered so that each
  * takes effect between its call and its response, and every response is correct. Uses the search of Wing and Gong, and
- * caches the states that have failed.
+ * caches the states that it has visited.
+ *
+ * <p>Overlapping removals of one object may all succeed: a manager that loses the leader's response repeats the
+ * removal, and reports success if the object is gone.
  */
 public final class LinearizabilityChecker {
 
@@ -46,7 +51,9 @@ public final class LinearizabilityChecker {
 
         private final List<RegisterOperation> operations;
         private final BitSet completed = new BitSet();
-        private final Set<SearchState> failedStates = new HashSet<>();
+
+        /** For each state, the sets of applied operations with which the search has reached the state. */
+        private final Map<SearchState, List<BitSet>> visits = new HashMap<>();
 
         Search(List<RegisterOperation> operations) {
             Set<String> read = operations.stream()
@@ -63,32 +70,62 @@ public final class LinearizabilityChecker {
             }
         }
 
+        /** An operation without a response never has to take effect, so the search uses as few as possible. */
         boolean succeeds() {
-            return search(new BitSet(), null);
-        }
-
-        /**
-         * @param applied the operations that have taken effect; an operation without a response never has to take
-         *     effect
-         */
-        private boolean search(BitSet applied, String value) {
-            applyReadOnlyOperations(applied, value);
-            if (remaining(applied).isEmpty()) {
-                return true;
-            }
-            SearchState state = new SearchState(applied, value);
-            if (failedStates.contains(state)) {
-                return false;
-            }
-            for (int i : nextWrites(applied, value)) {
-                BitSet nextApplied = (BitSet) applied.clone();
-                nextApplied.set(i);
-                if (search(nextApplied, operations.get(i).applyTo(value))) {
+            Deque<Position> queue = new ArrayDeque<>(List.of(new Position(new BitSet(), null)));
+            while (!queue.isEmpty()) {
+                Position position = queue.removeFirst();
+                applyReadOnlyOperations(position.applied(), position.value());
+                if (remaining(position.applied()).isEmpty()) {
                     return true;
                 }
+                if (isNew(position)) {
+                    addSuccessors(position, queue);
+                }
             }
-            failedStates.add(state);
             return false;
+        }
+
+        /** Reaching a state again with more of the operations without a response used up has no advantage. */
+        private boolean isNew(Position position) {
+            List<BitSet> earlier = visits.computeIfAbsent(
+                    new SearchState(remaining(position.applied()), position.value()), state -> new ArrayList<>());
+            return earlier.stream().noneMatch(applied -> includes(position.applied(), applied))
+                    && earlier.add(position.applied());
+        }
+
+        private void addSuccessors(Position position, Deque<Position> queue) {
+            for (int i : nextWrites(position.applied(), position.value())) {
+                apply(i, position.applied(), position.value()).stream()
+                        .map(applied -> new Position(applied, operations.get(i).applyTo(position.value())))
+                        .forEach(completed.get(i) ? queue::addFirst : queue::addLast);
+            }
+        }
+
+        /** Applies a write alone, and a removal also with each combination of the other removals in progress. */
+        private List<BitSet> apply(int write, BitSet applied, String value) {
+            List<BitSet> results = new ArrayList<>(List.of(with(applied, write)));
+            if (operations.get(write).kind() == Kind.REMOVE) {
+                candidates(applied, value)
+                        .filter(i -> i != write
+                                && completed.get(i)
+                                && operations.get(i).kind() == Kind.REMOVE)
+                        .forEach(i -> results.addAll(
+                                results.stream().map(result -> with(result, i)).toList()));
+            }
+            return results;
+        }
+
+        private static boolean includes(BitSet all, BitSet part) {
+            BitSet missing = (BitSet) part.clone();
+            missing.andNot(all);
+            return missing.isEmpty();
+        }
+
+        private static BitSet with(BitSet applied, int operation) {
+            BitSet result = (BitSet) applied.clone();
+            result.set(operation);
+            return result;
         }
 
         /**
@@ -106,7 +143,7 @@ public final class LinearizabilityChecker {
         }
 
         /**
-         * Returns the writes that may take effect next, acknowledged writes first. Of identical writes without a
+         * Returns the writes that may take effect next. Of identical writes without a
          * response, one is enough.
          */
         private List<Integer> nextWrites(BitSet applied, String value) {
@@ -141,5 +178,8 @@ public final class LinearizabilityChecker {
         }
     }
 
-    private record SearchState(BitSet applied, String value) {}
+    /** @param applied the operations that have taken effect */
+    private record Position(BitSet applied, String value) {}
+
+    private record SearchState(BitSet remaining, String value) {}
 }

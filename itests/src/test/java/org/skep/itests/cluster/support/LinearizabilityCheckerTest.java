@@ -112,6 +112,29 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
+    void acceptsOverlappingRemovalsOfOneObject() {
+        addSuccess(0, 1, Kind.CREATE, "a");
+        addSuccess(2, 4, Kind.REMOVE, null);
+        addSuccess(3, 9, Kind.REMOVE, null);
+        assertThat(isLinearizable()).isTrue();
+
+        addSuccess(5, 6, Kind.REMOVE, null);
+        assertThat(isLinearizable())
+                .as("a removal that began after the object was gone")
+                .isFalse();
+    }
+
+    @Test
+    void rejectsRemovalThatLeavesTheObject() {
+        addSuccess(0, 1, Kind.CREATE, "a");
+        addSuccess(2, 4, Kind.REMOVE, null);
+        addSuccess(3, 9, Kind.REMOVE, null);
+        addSuccess(5, 6, Kind.READ, "a");
+
+        assertThat(isLinearizable()).isFalse();
+    }
+
+    @Test
     void rejectsUnjustifiedRejection() {
         addSuccess(0, 1, Kind.CREATE, "a");
         addSuccess(2, 3, Kind.REMOVE, null);
