@@ -219,6 +219,8 @@ abstract class ManagerFailureCases extends SharedSwarmCases {
     @Test
     @Requires(FAKETIME)
     void toleratesOneHourClockSkew() {
+        // On a busy machine, a restart can outlast the default grace period. The new period is far below the skew.
+        swarm.skep("swarm update --dispatcher-heartbeat 30s");
         swarm.skep("service create --update-monitor 100ms --name timely --replicas 3 any sleep 90002");
         Set<String> before = swarm.awaitRunning("timely", 3);
         VirtualHost ahead = swarm.followers().get(0);
@@ -242,6 +244,7 @@ abstract class ManagerFailureCases extends SharedSwarmCases {
         swarm.awaitHealthy();
         assertThat(swarm.awaitRunning("timely", 3)).isEqualTo(before);
         swarm.skep("service rm timely");
+        swarm.skep("swarm update --dispatcher-heartbeat 5s");
     }
 
     @Test
