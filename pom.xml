@@ -69,6 +69,7 @@
     <module>plugins-network/proxy</module>
     <module>plugins-volume-nfs</module>
     <module>bundles/testing/testkit</module>
+    <module>bundles/testing/simulation</module>
     <module>distribution</module>
     <!-- The examples have no parent POM. They are listed here so that they are built and tested with Skep. -->
     <module>examples/plugin</module>
@@ -121,6 +122,8 @@
     <lz4.version>1.14.1</lz4.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jgroups.raft.version>1.1.4.Final</jgroups.raft.version>
+    <asm.version>9.10.1</asm.version>
+    <byte.buddy.version>1.18.14</byte.buddy.version>
     <pcollections.version>5.0.0</pcollections.version>
     <jline.version>3.30.17</jline.version>
     <sshd.version>2.20.1</sshd.version>
@@ -477,7 +480,24 @@
         <type>test-jar</type>
         <scope>test</scope>
       </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.docker.api</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
 
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>${asm.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.bytebuddy</groupId>
+        <artifactId>byte-buddy-agent</artifactId>
+        <version>${byte.buddy.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.apache.felix</groupId>
         <artifactId>org.apache.felix.framework</artifactId>

@@ -43,6 +43,8 @@ public final class LocalControlFixture {
     private final ManagerDriverRegistry drivers = new ManagerDriverRegistry();
     private final PluginOperations plugins = new PluginOperations(access);
     private final UpgradeOperations upgrades = new UpgradeOperations(access);
+    private final RebalanceOperations rebalancing = new RebalanceOperations(access);
+    private final StackOperations stacks;
     private final MethodDispatcher methods = new MethodDispatcher(access);
     private final LocalControl control =
             new LocalControl(methods, changes, plugins, upgrades, new ImageOperations(access), taskAccess, access);
@@ -62,7 +64,7 @@ public final class LocalControlFixture {
         PlacementStrategyRegistry strategies = new PlacementStrategyRegistry();
         NetworkOperations networks = new NetworkOperations(access, drivers);
         VolumeOperations volumes = new VolumeOperations(access, drivers);
-        StackOperations stacks = new StackOperations(
+        stacks = new StackOperations(
                 access, networks, volumes, new ServiceWriter(strategies, drivers, clock), extensions);
         List.of(
                         new ServiceOperations(access, strategies, drivers, extensions, clock),
@@ -77,7 +79,7 @@ public final class LocalControlFixture {
                         new RegistryOperations(access),
                         taskAccess,
                         new ClusterOperations(access),
-                        new RebalanceOperations(access),
+                        rebalancing,
                         new BackupOperations(access, stacks),
                         new UserOperations(access))
                 .forEach(methods::bindProvider);
@@ -85,6 +87,14 @@ public final class LocalControlFixture {
 
     public LocalControl control() {
         return control;
+    }
+
+    public StackOperations stacks() {
+        return stacks;
+    }
+
+    public RebalanceOperations rebalancing() {
+        return rebalancing;
     }
 
     public MethodDispatcher methods() {

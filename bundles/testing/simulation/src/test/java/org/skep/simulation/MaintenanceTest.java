@@ -1,0 +1,67 @@
+package org.skep.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.skep.simulation.host.Host;
+import org.skep.simulation.manager.Clients;
+
+/** Fixed examples of the rules that {@link RandomRun} checks, on three simulated hosts. */
+class MaintenanceTest {
+
+    private static final String VOLUME = "--mount source=data,target=/data";
+
+    private final World world;
+    private final Host first;
+
+    MaintenanceTest() throws IOException {
+        world = new World(1, 3);
+        first = world.hosts.get(0);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        world.close();
+        assertThat(world.violations).isEmpty();
+    }
+
+    @Test
+    void drainMovesTaskWithItsData() {
+        createOnFirstHost("db", VOLUME);
+
+        run("node drain --wait host1");
+
+        assertThat(hostsOf("db")).hasSize(1).doesNotContain("host1");
+    }
+
+    private void createOnFirstHost(String name, String flags) {
+        Stream.of("host2", "host3").forEach(host -> run("node update --availability pause " + host));
+        run("service create -d --no-resolve-image --name " + name + " " + flags + " " + name + ":good");
+        world.time.advance(10);
+        Stream.of("host2", "host3").forEach(host -> run("node update --availability active " + host));
+        world.time.advance(10);
+        assertThat(hostsOf(name)).contains("host1");
+    }
+
+    private List<String> hostsOf(String service) {
+        return world.working(service).stream()
+                .map(container -> container.host.name)
+                .toList();
+    }
+
+    private String run(String line) {
+        Clients.Result result = world.run(line);
+        assertThat(result.succeeded()).as(result.output()).isTrue();
+        return result.output();
+    }
+
+    private void assertFails(String line, String message) {
+        Clients.Result result = world.run(line);
+        assertThat(result.output()).contains(message);
+        assertThat(result.succeeded()).isFalse();
+    }
+}

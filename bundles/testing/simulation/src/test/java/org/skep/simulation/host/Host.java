@@ -1,0 +1,133 @@
+package org.skep.simulation.host;
+
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.skep.agent.TaskAgent;
+import org.skep.agent.support.DriverRegistry;
+import org.skep.api.node.NodeConfig;
+import org.skep.api.node.SwarmMembership;
+import org.skep.protocol.FeatureLevel;
+import org.skep.protocol.NodeDescription;
+import org.skep.protocol.session.Dispatcher;
+import org.skep.simulation.time.SimulatedTime;
+import org.skep.volume.local.LocalVolumeDriver;
+
+/** A worker's machine, with the faults that a run can give the machine. */
+public final class Host {
+
+    static final long NANO_CPUS = 4_000_000_000L;
+    static final long MEMORY_BYTES = 4L << 30;
+
+    public final String name;
+    public final Set<String> failingServices = new HashSet<>();
+    public boolean reachesRegistry = true;
+    public String nodeId = "";
+    public int boots;
+
+    final SimulatedTime time;
+    final ContainerObserver observer;
+    final SimulatedEngine engine = new SimulatedEngine(this);
+    Optional<TaskAgent> agent = Optional.empty();
+
+    private final int gpus;
+    private final NodeConfig config;
+    private final DriverRegistry drivers;
+    private Optional<Dispatcher> leader = Optional.empty();
+    private boolean partitioned;
+
+    public Host(String name, int gpus, Path directory, SimulatedTime time, ContainerObserver observer) {
+        this.name = name;
+        this.gpus = gpus;
+        this.time = time;
+        this.observer = observer;
+        config = new NodeConfig(
+                "1.0.0",
+                directory.resolve(name),
+                name,
+                InetSocketAddress.createUnresolved("127.0.0.1", 0),
+                NodeConfig.RuntimeChoice.AUTO,
+                Optional.of("unix:///simulated"),
+                Map.of(),
+                NodeConfig.LogLevel.INFO);
+        drivers = new DriverRegistry(config);
+        drivers.setRuntime(engine);
+        drivers.addNetworkDriver(new SimulatedOverlay(), SimulatedOverlay.PROPERTIES);
+        drivers.addVolumeDriver(new LocalVolumeDriver(config), Map.of("skep.driver", "local"));
+    }
+
+    public List<Container> working() {
+        return engine.containers.values().stream().filter(Container::isWorking).toList();
+    }
+
+    public boolean isConnected() {
+        return agent.isPresent() && !partitioned;
+    }
+
+    public String bootId() {
+        return name + "-" + boots;
+    }
+
+    public void startDaemon() {
+        if (agent.isEmpty()) {
+            time.bootId = bootId();
+            agent = Optional.of(new TaskAgent(config, new SwarmMembership(nodeId, "cluster"), drivers, time));
+            agent.get().session.describe(describe());
+            setLeader(leader);
+        }
+    }
+
+    public void stopDaemon(boolean leaving) {
+        agent.ifPresent(running -> running.close(leaving));
+        agent = Optional.empty();
+    }
+
+    /** @param orderly whether the programs get SIGTERM after the daemon has stopped, as from systemd */
+    public void powerOff(boolean orderly) {
+        boolean wasPartitioned = partitioned;
+        setPartitioned(partitioned || !orderly);
+        stopDaemon(/* leaving= */ false);
+        partitioned = wasPartitioned;
+        working().forEach(container -> container.end(orderly ? 0 : 255));
+        boots++;
+    }
+
+    public void setPartitioned(boolean value) {
+        partitioned = value;
+        setLeader(leader);
+    }
+
+    public void setLeader(Optional<Dispatcher> value) {
+        leader = value;
+        agent.ifPresent(running -> running.session.setDispatcher(leader.filter(any -> !partitioned)));
+    }
+
+    private NodeDescription describe() {
+        NodeDescription.Builder node = NodeDescription.newBuilder()
+                .setHostname(name)
+                .setBootId(bootId())
+                .setSkepVersion(config.version())
+                .setFeatureLevel(FeatureLevel.KNOWN)
+                .setGivesFiles(true)
+                .setHeedsHost(true);
+        node.getEngineBuilder()
+                .putLabels("zone", gpus > 0 ? "a" : "b")
+                .addPluginsBuilder()
+                .setType("Network")
+                .setName("overlay");
+        node.getEngineBuilder().addPluginsBuilder().setType("Runtime").setName(engine.name());
+        node.getResourcesBuilder().setNanoCpus(NANO_CPUS).setMemoryBytes(MEMORY_BYTES);
+        if (gpus > 0) {
+            node.getResourcesBuilder()
+                    .addGenericBuilder()
+                    .getDiscreteResourceSpecBuilder()
+                    .setKind("gpu")
+                    .setValue(gpus);
+        }
+        return node.build();
+    }
+}
