@@ -121,15 +121,7 @@ class ArchitectureIT {
             Map.entry("org.skep.doctor", Set.of("api", "control", "shell")),
             Map.entry(
                     "org.skep.reboot",
-                    Set.of(
-                            "protocol",
-                            "api",
-                            "store",
-                            "control",
-                            "control.server",
-                            "agent",
-                            "scheduler.filter",
-                            "shell")),
+                    Set.of("protocol", "api", "store", "control", "control.server", "agent", "shell")),
             Map.entry("org.skep.alerts", Set.of("api")),
             Map.entry("org.skep.history", Set.of("api")),
             Map.entry("org.skep.ingress", Set.of("api")),

@@ -12,10 +12,10 @@ import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.scheduler.filter.NodeFilter;
-import org.skep.scheduler.filter.NodeInfo;
-import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.store.View;
+import org.skep.store.placement.NodeFilter;
+import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
 

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.skep.protocol.Task;
-import org.skep.scheduler.filter.FilterRejections;
-import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.store.View;
+import org.skep.store.placement.FilterRejections;
+import org.skep.store.placement.TaskRequirements;
 
 /** The pending tasks of one group, and the reason why they cannot be scheduled. */
 final class PendingGroup {

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import org.skep.protocol.Task;
 import org.skep.protocol.placement.ConstraintRejection;
-import org.skep.scheduler.filter.NodeInfo;
-import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.View;
+import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.TaskRequirements;
 
 /**
  * Finds the old tasks that pending tasks replace: tasks with an older spec, and tasks that the constraint enforcer

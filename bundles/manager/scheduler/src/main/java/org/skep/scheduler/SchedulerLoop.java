@@ -12,8 +12,6 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.placement.InvalidConstraintException;
-import org.skep.scheduler.filter.NodeInfo;
-import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.selection.NodeSelector;
@@ -25,6 +23,8 @@ import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
+import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.TaskRequirements;
 
 /**
  * Assigns pending tasks to nodes. A task that fits nowhere gets the reason in its status, and is retried after changes

@@ -11,12 +11,12 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
-import org.skep.scheduler.filter.NodeInfo;
 import org.skep.scheduler.volume.DataPlacement;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
+import org.skep.store.placement.NodeInfo;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
 

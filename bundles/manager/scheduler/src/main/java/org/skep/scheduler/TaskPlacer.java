@@ -5,10 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.skep.protocol.Task;
-import org.skep.scheduler.filter.FilterRejections;
-import org.skep.scheduler.filter.NodeFilter;
-import org.skep.scheduler.filter.NodeInfo;
-import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.selection.BestNodeSelector;
@@ -21,6 +17,10 @@ import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyException;
 import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.View;
+import org.skep.store.placement.FilterRejections;
+import org.skep.store.placement.NodeFilter;
+import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.TaskRequirements;
 
 /** Creates the node selector for a task group, and explains why no node is suitable. */
 final class TaskPlacer {

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
-import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.volume.DataPlacement;
@@ -16,6 +15,7 @@ import org.skep.scheduler.volume.VolumeRecorder;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Timers;
+import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.VolumeUse;
 
 /** The scheduler's work for tasks with named volumes. Other tasks cost nothing here. */

@@ -21,13 +21,13 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.Version;
-import org.skep.scheduler.filter.NodeInfo;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.Kind;
 import org.skep.store.Transaction;
 import org.skep.store.View;
 import org.skep.store.loop.StoreLoop;
+import org.skep.store.placement.NodeInfo;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 

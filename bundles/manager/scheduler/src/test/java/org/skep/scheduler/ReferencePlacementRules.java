@@ -11,8 +11,8 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.placement.PublishedPorts.HostPort;
-import org.skep.scheduler.filter.NodeInfo;
 import org.skep.store.View;
+import org.skep.store.placement.NodeInfo;
 
 /** A simple, slow reference implementation of the placement rules, computed directly from the store. */
 final class ReferencePlacementRules {

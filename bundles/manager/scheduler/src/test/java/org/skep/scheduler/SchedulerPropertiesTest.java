@@ -21,9 +21,6 @@ import org.skep.protocol.GenericResource;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.scheduler.filter.NodeFilter;
-import org.skep.scheduler.filter.NodeInfo;
-import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.selection.NodeScore;
@@ -31,6 +28,9 @@ import org.skep.scheduler.selection.NodeScorer;
 import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.View;
+import org.skep.store.placement.NodeFilter;
+import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.TaskRequirements;
 
 /** Checks invariants of the scheduler under random sequences of changes. */
 class SchedulerPropertiesTest {

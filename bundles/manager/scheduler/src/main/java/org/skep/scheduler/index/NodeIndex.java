@@ -12,12 +12,12 @@ import org.skep.api.scheduling.PlacementStrategy;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.scheduler.filter.NodeInfo;
-import org.skep.scheduler.filter.NodeRequirements;
-import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyException;
 import org.skep.store.View;
+import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.NodeRequirements;
+import org.skep.store.placement.TaskRequirements;
 
 /** All nodes and their assigned tasks, updated incrementally. */
 public final class NodeIndex {

@@ -5,10 +5,10 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.skep.scheduler.filter.NodeFilter;
-import org.skep.scheduler.filter.NodeInfo;
-import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.strategy.StrategyAdapter;
+import org.skep.store.placement.NodeFilter;
+import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.TaskRequirements;
 
 /**
  * The nodes that meet one set of node requirements, ordered by one strategy and indexed by their task count per

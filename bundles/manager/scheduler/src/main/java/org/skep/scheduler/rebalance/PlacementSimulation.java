@@ -14,13 +14,13 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.InvalidConstraintException;
 import org.skep.protocol.placement.Rebalancer.Move;
-import org.skep.scheduler.filter.NodeFilter;
-import org.skep.scheduler.filter.NodeInfo;
-import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.selection.VolumeAffinity;
 import org.skep.store.View;
+import org.skep.store.placement.NodeFilter;
+import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.TaskRequirements;
 
 /**
  * Simulates task moves on a copy of the node index. These tasks never move:

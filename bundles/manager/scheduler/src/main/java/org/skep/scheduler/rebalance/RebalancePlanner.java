@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.skep.api.scheduling.PlacementStrategy;
-import org.skep.scheduler.filter.NodeInfo;
-import org.skep.scheduler.filter.SpreadLabel;
-import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.strategy.StrategyAdapter;
 import org.skep.scheduler.strategy.StrategyRegistry;
+import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.SpreadLabel;
+import org.skep.store.placement.TaskRequirements;
 
 /**
  * Plans the moves that balance the swarm. The planner first balances each service, by spread preferences and then by

@@ -2,9 +2,9 @@ package org.skep.scheduler.selection;
 
 import java.util.Iterator;
 import java.util.PriorityQueue;
-import org.skep.scheduler.filter.NodeFilter;
-import org.skep.scheduler.filter.NodeInfo;
-import org.skep.scheduler.filter.TaskRequirements;
+import org.skep.store.placement.NodeFilter;
+import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.TaskRequirements;
 
 /**
  * Selects the best node for each task of a group by merging two sorted sources: the nodes that have not been selected

@@ -6,9 +6,9 @@ import java.util.stream.Collectors;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.scheduler.filter.NodeInfo;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.store.View;
+import org.skep.store.placement.NodeInfo;
 
 /** Finds the nodes that lack a task's image. */
 public record ImageAffinity(View view, NodeIndex index) {

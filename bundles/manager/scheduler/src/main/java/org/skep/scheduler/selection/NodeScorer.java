@@ -1,8 +1,8 @@
 package org.skep.scheduler.selection;
 
 import java.util.Map;
-import org.skep.scheduler.filter.NodeInfo;
 import org.skep.scheduler.strategy.StrategyAdapter;
+import org.skep.store.placement.NodeInfo;
 
 /**
  * Scores nodes for one group of tasks.

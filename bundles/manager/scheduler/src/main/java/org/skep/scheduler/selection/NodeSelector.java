@@ -1,6 +1,6 @@
 package org.skep.scheduler.selection;
 
-import org.skep.scheduler.filter.NodeInfo;
+import org.skep.store.placement.NodeInfo;
 
 /** Selects a node for each task of a group in turn. */
 public interface NodeSelector {

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.stream.Collectors;
-import org.skep.scheduler.filter.NodeFilter;
-import org.skep.scheduler.filter.NodeInfo;
-import org.skep.scheduler.filter.SpreadLabel;
-import org.skep.scheduler.filter.TaskRequirements;
+import org.skep.store.placement.NodeFilter;
+import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.SpreadLabel;
+import org.skep.store.placement.TaskRequirements;
 
 /**
  * Applies spread preferences. It balances a service over the values of a label, and within each value over the next

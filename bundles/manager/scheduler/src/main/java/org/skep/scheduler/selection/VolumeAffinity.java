@@ -9,13 +9,13 @@ import org.skep.protocol.Mount;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
-import org.skep.scheduler.filter.NodeFilter;
-import org.skep.scheduler.filter.NodeInfo;
-import org.skep.scheduler.filter.NodeRequirements;
-import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.store.View;
+import org.skep.store.placement.NodeFilter;
+import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.NodeRequirements;
+import org.skep.store.placement.TaskRequirements;
 
 /** Schedules a replacement task on the node that holds the data of its local volumes. */
 public record VolumeAffinity(View view, NodeIndex index, RecentFailures failures) {

@@ -20,14 +20,14 @@ import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.protocol.volume.VolumeLocation;
-import org.skep.scheduler.filter.FilterRejections;
-import org.skep.scheduler.filter.NodeFilter;
-import org.skep.scheduler.filter.NodeInfo;
-import org.skep.scheduler.filter.TaskRequirements;
 import org.skep.scheduler.index.NodeIndex;
 import org.skep.scheduler.index.RecentFailures;
 import org.skep.scheduler.selection.VolumeAffinity;
 import org.skep.store.View;
+import org.skep.store.placement.FilterRejections;
+import org.skep.store.placement.NodeFilter;
+import org.skep.store.placement.NodeInfo;
+import org.skep.store.placement.TaskRequirements;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
 

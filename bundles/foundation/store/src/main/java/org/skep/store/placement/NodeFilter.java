@@ -1,4 +1,4 @@
-package org.skep.scheduler.filter;
+package org.skep.store.placement;
 
 import java.util.Arrays;
 import java.util.List;
@@ -11,7 +11,7 @@ import org.skep.protocol.placement.Constraint;
 import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.Platforms;
 import org.skep.protocol.placement.StockEngine;
-import org.skep.scheduler.filter.NodeRequirements.Plugin;
+import org.skep.store.placement.NodeRequirements.Plugin;
 
 /** The checks that a node must pass to take a task. They run in this order, and the first rejection is reported. */
 public enum NodeFilter {

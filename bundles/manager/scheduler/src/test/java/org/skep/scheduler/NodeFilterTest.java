@@ -1,4 +1,4 @@
-package org.skep.scheduler.filter;
+package org.skep.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,7 +30,6 @@ import org.skep.protocol.Version;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.placement.ConstraintRejection;
-import org.skep.scheduler.SchedulerFixture;
 import org.skep.store.Kind;
 
 class NodeFilterTest extends SchedulerFixture {

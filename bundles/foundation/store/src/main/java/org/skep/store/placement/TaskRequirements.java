@@ -1,4 +1,4 @@
-package org.skep.scheduler.filter;
+package org.skep.store.placement;
 
 import java.util.List;
 import java.util.Set;
