@@ -370,6 +370,8 @@ public final class OrchestratorFixture {
                 .min(Comparator.comparing(this::load).thenComparing(Node::getId));
         node.ifPresent(found -> store.write(tx -> tx.update(task.toBuilder()
                 .setNodeId(found.getId())
+                .setEndpoint(task.getEndpoint().toBuilder()
+                        .addAllPorts(task.getEndpoint().getSpec().getPortsList()))
                 .setStatus(task.getStatus().toBuilder().setState(TaskState.ASSIGNED))
                 .build())));
         return node.isPresent() || onePerNode && waitForPredecessor(task);

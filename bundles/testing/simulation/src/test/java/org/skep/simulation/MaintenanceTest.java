@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
 
@@ -36,6 +38,39 @@ class MaintenanceTest {
         run("node drain --wait host1");
 
         assertThat(hostsOf("db")).hasSize(1).doesNotContain("host1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--generic-resource-add gpu=3", "--publish-add mode=host,target=80,published=80"})
+    void updateKeepsTaskWhoseReplacementFitsNowhere(String change) {
+        world.run(Clients.ADMIN, "stack deploy -d --resolve-image never -c - app", """
+                services:
+                  other: {image: other, deploy: {mode: global}, ports: [{mode: host, target: 80, published: 80, host_ip: 127.0.0.1}]}
+                """);
+        createOnFirstHost("web", "--replicas 1");
+
+        assertFails("service update " + change + " web", "no suitable node");
+
+        assertThat(world.observed.interrupted).isEmpty();
+    }
+
+    @Test
+    void updateKeepsTaskWhoseDataIsOnPausedNode() {
+        createOnFirstHost("db", VOLUME);
+        run("node update --availability pause host1");
+
+        assertFails("service update --force db", "host1");
+
+        assertThat(world.observed.interrupted).isEmpty();
+    }
+
+    @Test
+    void moveRequiresGenericResources() {
+        createOnFirstHost("db", VOLUME + " --generic-resource gpu=1");
+
+        assertFails("volume move data --to host2", "insufficient resources");
+
+        assertThat(hostsOf("db")).containsExactly("host1");
     }
 
     private void createOnFirstHost(String name, String flags) {

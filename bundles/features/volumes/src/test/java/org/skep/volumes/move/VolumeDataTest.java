@@ -472,10 +472,10 @@ class VolumeDataTest {
         pinned.getSpecBuilder().getTaskBuilder().getPlacementBuilder().addConstraints("node.hostname==host-a");
         swarm.store.write(tx -> tx.update(pinned.build()));
         swarm.nodes.content.put("b", "other");
-        assertRefused("VOLUME_UNCHANGED", "does not meet the constraints", () -> swarm.moves.move("data", "host-b"));
+        assertRefused("VOLUME_UNCHANGED", "constraints not satisfied", () -> swarm.moves.move("data", "host-b"));
         assertRefused(
                 "VOLUME_UNCHANGED",
-                "does not meet the constraints",
+                "constraints not satisfied",
                 () -> swarm.volumes.update(UpdateVolumeRequest.newBuilder()
                         .setReference("data")
                         .setUseNode("host-b")
@@ -590,8 +590,7 @@ class VolumeDataTest {
                 .setMemoryBytes(1 << 30);
         swarm.store.write(tx -> tx.update(large.build()));
 
-        assertRefused(
-                "VOLUME_UNCHANGED", "too little unreserved CPU or memory", () -> swarm.moves.move("data", "host-b"));
+        assertRefused("VOLUME_UNCHANGED", "insufficient resources", () -> swarm.moves.move("data", "host-b"));
     }
 
     @Test

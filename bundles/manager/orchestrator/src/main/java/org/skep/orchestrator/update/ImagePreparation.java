@@ -26,6 +26,7 @@ import org.skep.protocol.UpdateImage;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.RegistryAuthInjector;
 import org.skep.store.View;
+import org.skep.store.placement.ReplacementCheck;
 
 /**
  * Gets the image of one update onto nodes before a running task is replaced. These nodes are the nodes of the old
@@ -62,8 +63,8 @@ final class ImagePreparation {
         View view = plan.view();
         if (service.getSpec().hasReplicated() && !hasLocalData(view)) {
             String name = ImageName.shortForm(container().getImage());
-            new SuitableNodes(view, service)
-                    .all().stream()
+            new ReplacementCheck(view)
+                    .suitableNodes(service.getSpec()).stream()
                             .filter(node -> !oldNodes.contains(node.getId()))
                             .sorted(Comparator.comparing((Node node) -> !node.getDescription()
                                             .getLocalImagesList()
@@ -100,7 +101,7 @@ final class ImagePreparation {
     }
 
     private Optional<Progress> findResult(ServicePlan plan, Optional<Duration> expired) {
-        List<Node> suitable = new SuitableNodes(plan.view(), service).all();
+        List<Node> suitable = new ReplacementCheck(plan.view()).suitableNodes(service.getSpec());
         List<String> usable = new ArrayList<>();
         Map<Node, String> errors = new LinkedHashMap<>();
         boolean pending = false;

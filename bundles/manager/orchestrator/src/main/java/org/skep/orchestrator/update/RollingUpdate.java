@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,7 +16,9 @@ import org.skep.orchestrator.restart.RestartSupervisor;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.Outdated;
+import org.skep.store.placement.ReplacementCheck;
 
 /**
  * Computes the next step of a rolling update. The step is derived from the stored tasks each time, so any leader can
@@ -149,20 +152,49 @@ final class RollingUpdate {
      * Plans the next task changes.
      *
      * @param startMoreSlots whether to start updating further slots
+     * @return why no further slot can start, if no slot in progress can change that
      */
-    void advance(boolean startMoreSlots) {
+    Optional<String> advance(boolean startMoreSlots) {
         started.stream()
                 .filter(slot -> slot.dirty() && slot.startingTask().isPresent())
                 .filter(slot -> !settings.startFirst() || mustMakeRoom(slot))
                 .forEach(this::stopOld);
-        if (startMoreSlots) {
-            waiting.stream()
-                    // Slots without a running task are updated before the others.
-                    .sorted(Comparator.comparing(
-                            (SlotUpdate update) -> update.slot().isRunning()))
-                    .limit(slotsToStart())
-                    .forEach(update -> startSlot(update.slot()));
+        return startMoreSlots && canStartSlot() ? startSlots() : Optional.empty();
+    }
+
+    private Optional<String> startSlots() {
+        ReplacementCheck check = new ReplacementCheck(plan.view());
+        Optional<String> obstacle = Optional.empty();
+        long limit = slotsToStart();
+        long count = 0;
+        // Slots without a running task are updated before the others.
+        Iterator<Slot> slots = waiting.stream()
+                .map(SlotUpdate::slot)
+                .sorted(Comparator.comparing(Slot::isRunning))
+                .iterator();
+        while (count < limit && slots.hasNext()) {
+            Slot slot = slots.next();
+            obstacle = slot.activeTasks().stream()
+                    .filter(this::needsCheck)
+                    .findFirst()
+                    .flatMap(task -> check.reserve(task, plan.service().getSpec()));
+            if (obstacle.isEmpty()) {
+                startSlot(slot);
+                count++;
+            }
         }
+        return count == 0 && started.stream().noneMatch(this::countsTowardParallelism) ? obstacle : Optional.empty();
+    }
+
+    /** With start-first, an old task stays while its new task waits for room. A broken node is reported at once. */
+    private boolean needsCheck(Task task) {
+        return TaskStates.isRunning(task)
+                && (!settings.startFirst()
+                        || plan.view()
+                                .nodes()
+                                .get(task.getNodeId())
+                                .filter(NodeRules::isHealthy)
+                                .isEmpty());
     }
 
     /** Returns whether an old task must stop before its replacement can start, although the order is start-first. */

@@ -155,8 +155,12 @@ public final class UpdateSupervisor {
             updateService(service, (tx, current) -> UpdateStates.completed(current, plan.now()));
         } else if (prepareImage(plan, progress)) {
             Optional<String> unmetDependency = update.hasWaitingSlots() ? unmetDependency(service) : Optional.empty();
-            update.advance(unmetDependency.isEmpty() && checksPassed);
+            Optional<String> obstacle = update.advance(unmetDependency.isEmpty() && checksPassed);
             plan.commit(store);
+            if (obstacle.isPresent()) {
+                failUnlessJustStarted(plan, progress, obstacle.get());
+                return;
+            }
             recordDependencyWait(service, unmetDependency);
             if (update.stopsFirst() && !UpdateStates.hasStopsFirstNote(service)) {
                 updateService(service, (tx, current) -> UpdateStates.withStopsFirstNote(current));
@@ -177,16 +181,6 @@ public final class UpdateSupervisor {
         boolean isFirstCheck = !images.containsKey(service.getId());
         if (isFirstCheck && oldTasks.isEmpty()) {
             return true;
-        }
-        SuitableNodes nodes = new SuitableNodes(plan.view(), service);
-        // With start-first, an old task stays while its new task is pending.
-        Optional<String> obstacle = nodes.findUnhealthyNode(oldTasks)
-                .or(() -> isFirstCheck && !progress.settings().startFirst()
-                        ? nodes.findObstacle(oldTasks)
-                        : Optional.empty());
-        if (obstacle.isPresent()) {
-            failUnlessJustStarted(plan, progress, obstacle.get());
-            return false;
         }
         if (isFirstCheck) {
             images.put(service.getId(), new ImagePreparation(broker, plan, oldTasks));

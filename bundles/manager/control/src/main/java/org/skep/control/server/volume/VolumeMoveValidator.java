@@ -1,24 +1,17 @@
 package org.skep.control.server.volume;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.ToLongFunction;
 import org.skep.api.SkepException;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
-import org.skep.protocol.Resources;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.Constraint;
-import org.skep.protocol.placement.ConstraintRejection;
-import org.skep.protocol.placement.Platforms;
-import org.skep.protocol.placement.PublishedPorts;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
+import org.skep.store.placement.ReplacementCheck;
 import org.skep.store.volume.VolumeUse;
 
 /** Checks that a volume's data can change its node. */
@@ -35,53 +28,19 @@ public record VolumeMoveValidator(View view) {
     /** Running tasks must not stop for an operation after which their replacements could not start. */
     public void requireTasksCanRun(Volume volume, Node node) {
         requireAvailable(node);
-        VolumeUse use = new VolumeUse(view);
-        for (Task task : use.tasks(volume)) {
-            if (!VolumeUse.isActive(task)) {
-                continue;
-            }
-            Task next = use.replacement(task);
-            String service = task.getServiceAnnotations().getName();
-            if (!Constraint.allMet(
-                    Constraint.parseAll(next.getSpec().getPlacement().getConstraintsList()), node)) {
-                throw refused(
-                        "node " + Names.of(node) + " does not meet the constraints of service " + service,
-                        "change the constraints first");
-            }
-            findShortage(next, node).ifPresent(shortage -> {
-                throw refused(
-                        "node " + Names.of(node) + " cannot run service " + service + ": " + shortage,
-                        "choose another node");
-            });
+        ReplacementCheck check = new ReplacementCheck(view);
+        for (Task task : new VolumeUse(view).tasks(volume)) {
+            view.services()
+                    .get(task.getServiceId())
+                    .filter(service -> VolumeUse.isActive(task))
+                    .flatMap(service -> check.reserveOn(node, task, SpecsInUse.effective(service)))
+                    .ifPresent(reason -> {
+                        throw refused(
+                                "service " + task.getServiceAnnotations().getName()
+                                        + " cannot follow the data, because " + reason,
+                                "choose another node, or change the service first");
+                    });
         }
-    }
-
-    private Optional<String> findShortage(Task task, Node node) {
-        if (!Platforms.allows(task.getSpec().getPlacement().getPlatformsList(), node)) {
-            return Optional.of("the image does not support the node's platform");
-        }
-        List<Task> others = view.tasks().onNode(node.getId()).stream()
-                .filter(other ->
-                        ConstraintRejection.isOnNode(other) && !other.getId().equals(task.getId()))
-                .toList();
-        for (ToLongFunction<Resources> amount :
-                List.<ToLongFunction<Resources>>of(Resources::getNanoCpus, Resources::getMemoryBytes)) {
-            ToLongFunction<Task> reserved =
-                    each -> amount.applyAsLong(each.getSpec().getResources().getReservations());
-            long free = amount.applyAsLong(node.getDescription().getResources())
-                    - others.stream().mapToLong(reserved).sum();
-            if (reserved.applyAsLong(task) > Math.max(0, free)) {
-                return Optional.of("the node has too little unreserved CPU or memory");
-            }
-        }
-        Set<PublishedPorts.HostPort> needed =
-                PublishedPorts.onHost(task.getEndpoint().getPortsList());
-        return others.stream()
-                .flatMap(other -> PublishedPorts.onHost(other.getEndpoint().getPortsList()).stream())
-                .filter(taken -> needed.stream()
-                        .anyMatch(port -> port.port().equals(taken.port()) && port.clashes(Set.of(taken.address()))))
-                .findFirst()
-                .map(taken -> "another task uses one of its host-mode ports");
     }
 
     /** Like {@link #requireTasksCanRun}, but only if the data changes its node while a task runs elsewhere. */

@@ -14,7 +14,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.UpdateStatus.UpdateState;
 
-class SuitableNodesTest {
+class UpdateObstacleTest {
     private final OrchestratorFixture swarm = new OrchestratorFixture().start();
 
     @BeforeEach
@@ -36,9 +36,9 @@ class SuitableNodesTest {
         return spec;
     }
 
-    private void assertPausedWith(List<Task> tasks) {
+    private void assertPausedWith(List<Task> tasks, String cause) {
         swarm.advance(Duration.ofSeconds(10));
-        assertThat(swarm.service("web").getUpdateStatus().getMessage()).contains("paused because no suitable node");
+        assertThat(swarm.service("web").getUpdateStatus().getMessage()).contains("paused because", cause);
         assertThat(swarm.running("web")).isEqualTo(tasks);
     }
 
@@ -49,7 +49,7 @@ class SuitableNodesTest {
 
         swarm.change("web", spec -> reserving(spec, 5));
 
-        assertPausedWith(tasks);
+        assertPausedWith(tasks, "insufficient resources");
     }
 
     @Test
@@ -58,9 +58,9 @@ class SuitableNodesTest {
         swarm.create(replicated("web", 1));
         List<Task> tasks = swarm.running("web");
 
-        swarm.change("web", SuitableNodesTest::publishing);
+        swarm.change("web", UpdateObstacleTest::publishing);
 
-        assertPausedWith(tasks);
+        assertPausedWith(tasks, "port already in use");
     }
 
     @Test

@@ -1,0 +1,189 @@
+package org.skep.store.placement;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.skep.protocol.Names;
+import org.skep.protocol.Network;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.PreStartSteps;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Task;
+import org.skep.protocol.UpdateStatus;
+import org.skep.protocol.placement.Outdated;
+import org.skep.store.SpecsInUse;
+import org.skep.store.View;
+import org.skep.store.volume.DrainRules;
+import org.skep.store.volume.VolumeUse;
+
+/**
+ * Decides whether a working task may stop: its replacement must have a node, by the scheduler's own filters. An instance
+ * counts each replacement that it has accepted, so use one instance for the tasks that stop together.
+ */
+public final class ReplacementCheck {
+
+    private final View view;
+    private final Map<String, NodeInfo> loadedNodes = new HashMap<>();
+
+    public ReplacementCheck(View view) {
+        this.view = view;
+    }
+
+    /** Returns the nodes that could run such a task if they had no other tasks. */
+    public List<Node> suitableNodes(ServiceSpec spec) {
+        TaskRequirements required = TaskRequirements.of(replacement(Task.getDefaultInstance(), spec), view);
+        return view.nodes().all().stream()
+                .filter(node -> NodeFilter.isSuitable(withoutTasks(node), required))
+                .toList();
+    }
+
+    /** Returns the nodes that could run the replacement once the old task has stopped. */
+    public List<Node> destinations(Task old, ServiceSpec spec) {
+        Task next = replacement(old, spec);
+        TaskRequirements required = TaskRequirements.of(next, view);
+        return requiredNode(next, spec)
+                .map(Stream::of)
+                .orElseGet(view.nodes().all()::stream)
+                .filter(node -> accepts(node, old, required))
+                .toList();
+    }
+
+    /** Counts the replacement on a node that can run it, or returns why there is no such node. */
+    public Optional<String> reserve(Task old, ServiceSpec spec) {
+        return requiredNode(replacement(old, spec), spec)
+                .map(node -> reserveOn(node, old, spec))
+                .orElseGet(() -> reserveAmong(view.nodes().all(), old, spec));
+    }
+
+    /** Like {@link #reserve}, for a replacement that must use the given node. */
+    public Optional<String> reserveOn(Node node, Task old, ServiceSpec spec) {
+        return reserveAmong(List.of(node), old, spec).map(reason -> {
+            TaskRequirements required = TaskRequirements.of(replacement(old, spec), view);
+            NodeInfo info = info(node, required);
+            return "node " + Names.of(node) + " cannot start the new task: "
+                    + NodeFilter.findRejecting(info, required)
+                            .filter(filter -> filter != NodeFilter.READY)
+                            .map(filter ->
+                                    filter.cause(info, required).orElseGet(() -> filter.explain(required, "that node")))
+                            .orElse("the node takes no new tasks");
+        });
+    }
+
+    private Optional<String> reserveAmong(Collection<Node> nodes, Task old, ServiceSpec spec) {
+        Task next = replacement(old, spec);
+        TaskRequirements required = TaskRequirements.of(next, view);
+        // The old task's node usually has room, and then the tasks of no other node are read.
+        Optional<Node> found = nodes.stream()
+                .sorted(Comparator.comparing(node -> !node.getId().equals(old.getNodeId())))
+                .filter(node -> accepts(node, old, required))
+                .findFirst();
+        if (found.isEmpty()) {
+            return Optional.of(new FilterRejections(
+                            nodes.stream().map(node -> info(node, required)).toList(), required)
+                    .explain());
+        }
+        if (dependsOnLoad(required)) {
+            view.nodes().get(old.getNodeId()).filter(node -> stays(old)).ifPresent(node -> info(node, required)
+                    .remove(old));
+            NodeInfo destination = info(found.get(), required);
+            destination.add(next.toBuilder()
+                    .clearAssignedGenericResources()
+                    .addAllAssignedGenericResources(destination.chooseGenericResources(
+                            required.reservations().getGenericList()))
+                    .build());
+        }
+        return Optional.empty();
+    }
+
+    /** With new constraints, a user sends a task away from its data on purpose, before {@code volume move}. */
+    private Optional<Node> requiredNode(Task next, ServiceSpec spec) {
+        return view.nodes()
+                .get(next.getNodeId())
+                .filter(node -> spec.hasGlobal()
+                        || Outdated.meetsConstraints(node, next.getSpec())
+                                && !new VolumeUse(view)
+                                        .neededVolumes(next, node.getId())
+                                        .isEmpty());
+    }
+
+    private boolean accepts(Node node, Task old, TaskRequirements required) {
+        NodeInfo info = info(node, required);
+        List<Task> freed = dependsOnLoad(required) && node.getId().equals(old.getNodeId()) && stays(old)
+                ? List.of(old)
+                : List.of();
+        freed.forEach(info::remove);
+        boolean fits = NodeFilter.acceptsIfAvailable(info, required);
+        freed.forEach(info::add);
+        return fits && (NodeInfo.isAvailable(info.node()) || new DrainRules(view).mayStart(old, node.getId()));
+    }
+
+    private static boolean dependsOnLoad(TaskRequirements required) {
+        return required.maxReplicas() > 0
+                || !required.hostPorts().isEmpty()
+                || required.reservations().getSerializedSize() > 0;
+    }
+
+    private NodeInfo info(Node node, TaskRequirements required) {
+        return !dependsOnLoad(required)
+                ? withoutTasks(node)
+                : loadedNodes.computeIfAbsent(node.getId(), id -> {
+                    NodeInfo info = withoutTasks(node);
+                    view.tasks().onNode(id).stream()
+                            .filter(ReplacementCheck::stays)
+                            .map(task -> task.getServiceId().equals(required.serviceId()) ? task : afterUpdate(task))
+                            .forEach(info::add);
+                    return info;
+                });
+    }
+
+    private static boolean stays(Task task) {
+        return VolumeUse.isActive(task) && VolumeUse.isLive(task);
+    }
+
+    /** One deploy may pass resources or a port from one service to another, so only what a task keeps counts. */
+    private Task afterUpdate(Task task) {
+        return view.services()
+                .get(task.getServiceId())
+                .filter(service -> service.getUpdateStatus().getState() == UpdateStatus.UpdateState.UPDATING
+                        && !SpecsInUse.keepsOldTasks(service))
+                .map(service -> replacement(task, service.getSpec()))
+                .orElse(task);
+    }
+
+    /** After an election, a node's state is unknown until the node has connected. */
+    private static NodeInfo withoutTasks(Node node) {
+        NodeInfo info = new NodeInfo(node.getId());
+        info.setNode(
+                node.getStatus().getState() == NodeStatus.State.UNKNOWN
+                        ? node.toBuilder()
+                                .setStatus(node.getStatus().toBuilder().setState(NodeStatus.State.READY))
+                                .build()
+                        : node);
+        return info;
+    }
+
+    /** Returns the task as the allocator would pass its replacement to the scheduler. */
+    private Task replacement(Task old, ServiceSpec spec) {
+        if (PreStartSteps.isStep(old)) {
+            return old;
+        }
+        Task.Builder next = old.toBuilder().setSpec(spec.getTask()).clearNetworks();
+        next.getEndpointBuilder().clearPorts().addAllPorts(spec.getEndpoint().getPortsList());
+        if (spec.getTask().hasLogDriver()) {
+            next.setLogDriver(spec.getTask().getLogDriver());
+        }
+        old.getNetworksList().stream()
+                .filter(attached -> attached.getNetwork().getSpec().getIngress())
+                .forEach(next::addNetworks);
+        spec.getTask().getNetworksList().stream()
+                .flatMap(attached -> view.networks().get(attached.getTarget()).stream())
+                .filter(Network::hasDriverState)
+                .forEach(network -> next.addNetworksBuilder().setNetwork(network));
+        return next.build();
+    }
+}
