@@ -73,6 +73,20 @@ class MaintenanceTest {
         assertThat(hostsOf("db")).containsExactly("host1");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void blockedDrainOutlastsTaskHistory(int limit) {
+        run("swarm update --task-history-limit " + limit);
+        createOnFirstHost("app", "--replicas 3 --restart-max-attempts 5 --restart-delay 200ms");
+        world.hosts.forEach(host -> host.failingServices.add("app"));
+
+        assertFails("node drain --wait host1", "the task keeps running");
+        world.manager.electLeader();
+        world.time.advance(120);
+
+        assertThat(hostsOf("app")).containsExactly("host1", "host1");
+    }
+
     private void createOnFirstHost(String name, String flags) {
         Stream.of("host2", "host3").forEach(host -> run("node update --availability pause " + host));
         run("service create -d --no-resolve-image --name " + name + " " + flags + " " + name + ":good");

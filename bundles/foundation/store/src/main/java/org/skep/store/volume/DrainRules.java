@@ -80,6 +80,10 @@ public record DrainRules(View view) {
                         .isPresent();
     }
 
+    public boolean isDrained(String nodeId) {
+        return spec(nodeId).getAvailability() == NodeSpec.Availability.DRAIN;
+    }
+
     private NodeSpec spec(String nodeId) {
         return view.nodes().get(nodeId).map(Node::getSpec).orElse(NodeSpec.getDefaultInstance());
     }

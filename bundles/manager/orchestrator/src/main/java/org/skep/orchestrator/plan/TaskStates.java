@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import org.skep.protocol.Node;
-import org.skep.protocol.NodeSpec.Availability;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -121,11 +120,7 @@ public final class TaskStates {
     }
 
     public static boolean isNodeDrained(Task task, View view) {
-        return !isUnassigned(task)
-                && view.nodes()
-                        .get(task.getNodeId())
-                        .map(node -> node.getSpec().getAvailability() == Availability.DRAIN)
-                        .orElse(false);
+        return !isUnassigned(task) && new DrainRules(view).isDrained(task.getNodeId());
     }
 
     /**

@@ -179,9 +179,7 @@ final class ServiceDrain {
 
     /** A slot that has used up its restarts blocks only the drain that has moved the slot. */
     private boolean wasOnDrainedNode(Slot slot) {
-        return slot.tasks().stream()
-                .anyMatch(task -> task.getStatus().getState() == TaskState.SHUTDOWN
-                        && TaskStates.isNodeDrained(task, plan.view()));
+        return rules.isDrained(slot.newest().getDrainedNodeId());
     }
 
     private List<Task> next(List<Task> tasks, long unfinished) {

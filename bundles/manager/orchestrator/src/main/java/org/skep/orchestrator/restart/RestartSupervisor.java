@@ -3,6 +3,7 @@ package org.skep.orchestrator.restart;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.skep.orchestrator.plan.RestartRules;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.Slot;
@@ -16,6 +17,7 @@ import org.skep.protocol.Times;
 import org.skep.protocol.placement.Outdated;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
+import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
 
 /** Replaces tasks that have ended or whose node is down or drained, and leaves one active task in each slot. */
@@ -98,6 +100,10 @@ public final class RestartSupervisor {
         if (TaskStates.hasEnded(newest) && !TaskStates.isDisplaced(newest, plan.view())) {
             replacement.setCrashLoop(RestartBackoff.nextCrashLoop(newest, replacement.build(), plan.now()));
         }
+        Stream.of(newest.getNodeId(), newest.getDrainedNodeId())
+                .filter(new DrainRules(plan.view())::isDrained)
+                .findFirst()
+                .ifPresent(replacement::setDrainedNodeId);
         boolean slotIsFree = Slot.allTasks(plan.service(), plan.view(), slot.key())
                 .filter(task -> toReplace.contains(task) || !TaskStates.isActive(task))
                 .allMatch(task -> TaskStates.hasReleasedSlot(task, plan.view()));
