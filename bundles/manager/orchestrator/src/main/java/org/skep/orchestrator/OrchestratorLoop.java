@@ -5,6 +5,7 @@ import org.skep.orchestrator.reaper.TaskReaper;
 import org.skep.orchestrator.replicated.DrainReconciler;
 import org.skep.orchestrator.replicated.TaskMover;
 import org.skep.orchestrator.restart.DelayedStartReconciler;
+import org.skep.orchestrator.update.DrainImages;
 import org.skep.orchestrator.update.PreStartReconciler;
 import org.skep.orchestrator.update.UpdateSupervisor;
 import org.skep.store.Change;
@@ -21,11 +22,11 @@ final class OrchestratorLoop implements Reconciler {
 
     private final List<Reconciler> reconcilers;
 
-    OrchestratorLoop(Store store, UpdateSupervisor updater) {
+    OrchestratorLoop(Store store, UpdateSupervisor updater, DrainImages images) {
         reconcilers = List.of(
                 new DelayedStartReconciler(store),
                 new TaskMover(store),
-                new DrainReconciler(store),
+                new DrainReconciler(store, images),
                 new PreStartReconciler(store),
                 new ServiceReconciler(store, updater),
                 // The constraint enforcer must follow the service reconciler, which starts the updates that the

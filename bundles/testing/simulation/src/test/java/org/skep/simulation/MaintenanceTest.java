@@ -87,6 +87,31 @@ class MaintenanceTest {
         assertThat(hostsOf("app")).containsExactly("host1", "host1");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--replicas 1", VOLUME})
+    void drainWaitsUntilDestinationHasImage(String flags) {
+        createOnFirstHost("app", flags);
+        world.hosts.forEach(host -> host.reachesRegistry = false);
+
+        assertFails("node drain --wait host1", "cannot get the image");
+        assertThat(world.observed.interrupted).isEmpty();
+
+        new Faults(world).endAll();
+        run("node drain --wait host1");
+        assertThat(hostsOf("app")).hasSize(1).doesNotContain("host1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void drainUsesNodeThatCanGetImage(int index) {
+        createOnFirstHost("app", "--replicas 2");
+        world.hosts.get(index).reachesRegistry = false;
+
+        run("node drain --wait host1");
+
+        assertThat(world.view().tasks().onNode(world.hosts.get(index).nodeId)).isEmpty();
+    }
+
     private void createOnFirstHost(String name, String flags) {
         Stream.of("host2", "host3").forEach(host -> run("node update --availability pause " + host));
         run("service create -d --no-resolve-image --name " + name + " " + flags + " " + name + ":good");

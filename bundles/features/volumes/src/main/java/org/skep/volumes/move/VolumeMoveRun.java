@@ -160,6 +160,7 @@ final class VolumeMoveRun {
         transferred.set(0);
         for (Volume volume : volumes()) {
             inspect(volume, source, destination);
+            new VolumeMoveValidator(store.view()).requireImages(volume, destination, nodes);
         }
         long total =
                 sourceData.values().stream().mapToLong(VolumeData::getSizeBytes).sum();

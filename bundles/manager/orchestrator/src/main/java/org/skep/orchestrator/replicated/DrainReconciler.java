@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.TaskStates;
+import org.skep.orchestrator.update.DrainImages;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -36,7 +37,10 @@ public final class DrainReconciler implements Reconciler {
     /** The time that the scheduler gets to reconsider pending tasks after a node has become usable. */
     private static final Duration SCHEDULER_DELAY = Duration.ofSeconds(2);
 
+    private static final Duration PULL_POLL_INTERVAL = Duration.ofMillis(250);
+
     private final Store store;
+    private final DrainImages images;
 
     /** The services that have tasks on drained nodes. */
     private final Set<String> serviceIds = new HashSet<>();
@@ -46,7 +50,8 @@ public final class DrainReconciler implements Reconciler {
     private Timer deadlineTimer = () -> {};
     private Instant nodesSettledAt = Instant.MIN;
 
-    public DrainReconciler(Store store) {
+    public DrainReconciler(Store store, DrainImages images) {
+        this.images = images;
         this.store = store;
     }
 
@@ -111,7 +116,7 @@ public final class DrainReconciler implements Reconciler {
                     view.services().get(id).filter(found -> found.getSpec().hasReplicated());
             if (service.isPresent()) {
                 ServicePlan plan = new ServicePlan(view, service.get(), timers.now());
-                ServiceDrain drain = new ServiceDrain(store, plan, nodesSettled);
+                ServiceDrain drain = new ServiceDrain(store, images, plan, nodesSettled);
                 drain.advance();
                 if (plan.isIncomplete()) {
                     // This loop does not see all changes that free capacity, such as the removal of a config.
@@ -120,6 +125,9 @@ public final class DrainReconciler implements Reconciler {
                 deadlines.add(nodesSettledAt);
                 drain.deadlines().forEach(deadlines::add);
             }
+        }
+        if (images.endPass()) {
+            deadlines.add(now.plus(PULL_POLL_INTERVAL));
         }
         deadlineTimer.cancel();
         deadlines.stream()

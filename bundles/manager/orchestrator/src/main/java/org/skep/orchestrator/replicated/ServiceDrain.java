@@ -14,9 +14,11 @@ import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskFactory;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.RestartSupervisor;
+import org.skep.orchestrator.update.DrainImages;
 import org.skep.orchestrator.update.UpdateSettings;
 import org.skep.orchestrator.update.UpdateStates;
 import org.skep.protocol.CheckedUpdates;
+import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
@@ -31,16 +33,19 @@ import org.skep.store.StartOrder;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
+import org.skep.store.placement.ReplacementCheck;
 import org.skep.store.volume.DrainRules;
 
 /** The next step of the drains of one service. The step is derived from the stored tasks, so any leader can continue. */
 final class ServiceDrain {
 
     private final Store store;
+    private final DrainImages images;
     private final ServicePlan plan;
     private final Service service;
     private final UpdateSettings settings;
     private final DrainRules rules;
+    private final ReplacementCheck check;
     private final SlotHealthRules slotHealth;
     private final boolean nodesSettled;
 
@@ -48,13 +53,15 @@ final class ServiceDrain {
     private final List<Task> unschedulable;
 
     /** @param nodesSettled whether a task that the scheduler has rejected is known to fit on no node */
-    ServiceDrain(Store store, ServicePlan plan, boolean nodesSettled) {
+    ServiceDrain(Store store, DrainImages images, ServicePlan plan, boolean nodesSettled) {
+        this.images = images;
         this.store = store;
         this.plan = plan;
         this.nodesSettled = nodesSettled;
         service = plan.service();
         settings = UpdateSettings.configured(service.getSpec());
         rules = new DrainRules(plan.view());
+        check = new ReplacementCheck(plan.view());
         slotHealth = rules.slotHealth(plan.now());
         unschedulable = activeTasks()
                 .filter(task -> nodesSettled && slotHealth.isUnschedulable(task, service) && !rules.needsData(task))
@@ -126,10 +133,7 @@ final class ServiceDrain {
 
     /** @return why the remaining tasks cannot move */
     private Optional<String> startReplacements(List<Task> remaining, List<Task> waiting) throws InterruptedException {
-        List<Task> ready = waiting.stream()
-                .filter(task -> !plan.now()
-                        .isBefore(Times.instant(task.getDrainFailure().getRetryAt())))
-                .toList();
+        List<Task> ready = waiting.stream().filter(this::isDue).toList();
         Batches.update(store, next(ready, remaining.size() - ready.size()), task -> 2, (tx, task) -> {
             if (isUnchanged(tx, task)) {
                 TaskMover.beginDrainMove(tx, task, service, plan.now());
@@ -151,7 +155,7 @@ final class ServiceDrain {
      *
      * @return why the waiting tasks cannot move
      */
-    private Optional<String> stopNextTasks(List<Task> waiting) {
+    private Optional<String> stopNextTasks(List<Task> waiting) throws InterruptedException {
         Set<SlotKey> waitingSlots =
                 waiting.stream().map(task -> slotOf(task).key()).collect(Collectors.toSet());
         List<SlotHealth> unavailable = plan.slots().values().stream()
@@ -165,7 +169,11 @@ final class ServiceDrain {
                 .obstacle(service.getId())
                 .filter(obstacle -> !(nodesSettled && slotHealth.dependsOnServiceWithoutNode(service)));
         List<Task> next = dependency.isPresent() ? List.of() : next(waiting, unavailable.size());
-        next.forEach(this::stop);
+        for (Task task : next) {
+            if (isDue(task)) {
+                stopOncePrepared(task);
+            }
+        }
         return unavailable.stream()
                 .filter(health -> next.isEmpty())
                 .filter(health -> health.state() == SlotHealth.State.FAILED
@@ -175,6 +183,38 @@ final class ServiceDrain {
                 .or(() -> dependency
                         .filter(obstacle -> nodesSettled && !slotHealth.dependsOnStartingService(service))
                         .map("the replacement "::concat));
+    }
+
+    private boolean isDue(Task task) {
+        return !plan.now().isBefore(Times.instant(task.getDrainFailure().getRetryAt()));
+    }
+
+    /** Stops the task when a destination has the image, or if there is no destination to wait for. */
+    private void stopOncePrepared(Task task) throws InterruptedException {
+        Service revision = TaskFactory.revisionOf(task, service);
+        List<Node> destinations = check.destinations(task, revision.getSpec());
+        Optional<DrainImages.Result> pulled = images.poll(revision, destinations, plan.view());
+        if (pulled.isEmpty()) {
+            return;
+        }
+        DrainImages.Result result = pulled.get();
+        // Spread preferences come before the nodes that have the image.
+        boolean canAvoidNodes = revision.getSpec().getTask().getPlacement().getPreferencesCount() == 0;
+        if (result.error().isEmpty()) {
+            stop(task);
+        } else if (!result.nodeIds().isEmpty() && canAvoidNodes) {
+            RestartSupervisor.replace(plan, slotOf(task), task, result.nodeIds());
+        } else if (nodesSettled) {
+            Task.Builder blocked = task.toBuilder();
+            blocked.getDrainFailureBuilder()
+                    .setError(result.error())
+                    .setRetryAt(Times.timestamp(plan.now().plus(TaskMover.DRAIN_RETRY_DELAY)));
+            Batches.update(store, List.of(task), (tx, old) -> {
+                if (isUnchanged(tx, old)) {
+                    tx.update(blocked.build());
+                }
+            });
+        }
     }
 
     /** A slot that has used up its restarts blocks only the drain that has moved the slot. */
@@ -190,7 +230,7 @@ final class ServiceDrain {
                         .toList();
     }
 
-    /** The {@link TaskMover} stores such a failure. */
+    /** Such a failure is from the task's own move or image. */
     private static boolean hasOwnFailure(Task task) {
         return task.getDrainFailure().hasRetryAt();
     }
@@ -218,7 +258,7 @@ final class ServiceDrain {
     }
 
     private void stop(Task task) {
-        RestartSupervisor.replace(plan, slotOf(task), task);
+        RestartSupervisor.replace(plan, slotOf(task), task, List.of());
     }
 
     private Slot slotOf(Task task) {

@@ -45,7 +45,7 @@ public final class TaskMover implements Reconciler {
 
     private static final Duration MOVE_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration SCHEDULING_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration DRAIN_RETRY_DELAY = Duration.ofMinutes(1);
+    static final Duration DRAIN_RETRY_DELAY = Duration.ofMinutes(1);
 
     private final Store store;
     /** The service ID of each marked task, by task ID. */

@@ -39,9 +39,12 @@ public final class RestartSupervisor {
         reconcileTasks(plan, slot.without(newTasks), plan.stableService());
     }
 
-    /** Stops a task and starts its replacement afterwards, unless the slot already has a replacement. */
-    public static void replace(ServicePlan plan, Slot slot, Task task) {
-        replaceTasks(plan, slot, TaskFactory.revisionOf(task, plan.service()), List.of(task));
+    /** Stops a task and starts its replacement afterwards, unless the slot already has a replacement.
+     *
+     * @param imageNodeIds the nodes that the replacement prefers; empty for all
+     */
+    public static void replace(ServicePlan plan, Slot slot, Task task, List<String> imageNodeIds) {
+        replaceTasks(plan, slot, TaskFactory.revisionOf(task, plan.service()), List.of(task), imageNodeIds);
     }
 
     /** Except for a canary, a new task that runs has replaced the old task of its slot. */
@@ -59,7 +62,7 @@ public final class RestartSupervisor {
         List<Task> toReplace =
                 active.stream().filter(task -> needsReplacement(task, plan)).toList();
         if (!toReplace.isEmpty()) {
-            replaceTasks(plan, slot, service, toReplace);
+            replaceTasks(plan, slot, service, toReplace, List.of());
         } else if (active.size() > 1) {
             stopSurplus(plan, service, active);
         }
@@ -76,7 +79,8 @@ public final class RestartSupervisor {
                 && now.isBefore(Times.instant(task.getCrashLoop().getNextTry()));
     }
 
-    private static void replaceTasks(ServicePlan plan, Slot slot, Service service, List<Task> toReplace) {
+    private static void replaceTasks(
+            ServicePlan plan, Slot slot, Service service, List<Task> toReplace, List<String> imageNodeIds) {
         Task newest = toReplace.get(toReplace.size() - 1);
         boolean alreadyReplaced = slot.activeTasks().stream()
                 .anyMatch(task -> !toReplace.contains(task)
@@ -85,7 +89,11 @@ public final class RestartSupervisor {
         if (alreadyReplaced || !restart) {
             toReplace.forEach(task -> plan.setDesiredState(task, TaskState.SHUTDOWN));
         } else {
-            plan.replace(toReplace, newReplacement(plan, slot, service, toReplace));
+            plan.replace(
+                    toReplace,
+                    newReplacement(plan, slot, service, toReplace).toBuilder()
+                            .addAllImageNodeIds(imageNodeIds)
+                            .build());
         }
     }
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.orchestrator.OrchestratorFixture;
+import org.skep.orchestrator.update.DrainImages;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -256,7 +257,7 @@ class DrainTest {
         assertThat(runningOn()).containsExactly("n1");
         List<Duration> delays = new ArrayList<>();
         Loop loop = swarm.loops.open("drain");
-        DrainReconciler reconciler = new DrainReconciler(swarm.store);
+        DrainReconciler reconciler = new DrainReconciler(swarm.store, new DrainImages(swarm.pulls));
         reconciler.attach(new Timers() {
             @Override
             public Instant now() {

@@ -35,13 +35,14 @@ public record ImageAffinity(View view, NodeIndex index) {
         return without.size() == index.all().size() ? List.of() : without;
     }
 
-    /** Returns the nodes that the update in progress has not prepared for the task. */
+    /** Returns the nodes that the drain or the update in progress has not prepared for the task. */
     public List<NodeInfo> nodesWithoutPull(Task task) {
         Set<String> pulled = view.services()
                 .get(task.getServiceId())
                 .filter(service -> service.getSpecVersion().equals(task.getSpecVersion()))
                 .map(service -> Set.copyOf(service.getUpdateStatus().getImage().getNodeIdsList()))
-                .orElse(Set.of());
+                .filter(ids -> task.getImageNodeIdsCount() == 0)
+                .orElseGet(() -> Set.copyOf(task.getImageNodeIdsList()));
         return pulled.isEmpty()
                 ? List.of()
                 : index.all().stream()

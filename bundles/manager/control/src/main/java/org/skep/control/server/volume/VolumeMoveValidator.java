@@ -1,14 +1,18 @@
 package org.skep.control.server.volume;
 
 import org.skep.api.SkepException;
+import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.reach.ReachRequest;
+import org.skep.store.RegistryAuthInjector;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.store.placement.ReplacementCheck;
@@ -40,6 +44,22 @@ public record VolumeMoveValidator(View view) {
                                         + " cannot follow the data, because " + reason,
                                 "choose another node, or change the service first");
                     });
+        }
+    }
+
+    /** Has the node pull the images of the volume's running tasks. An older node pulls only for a task. */
+    public void requireImages(Volume volume, Node node, VolumeNodes nodes) throws InterruptedException {
+        VolumeUse use = new VolumeUse(view);
+        for (Task task : use.liveTasks(volume)) {
+            if (task.getStatus().getState() == TaskState.RUNNING
+                    && node.getDescription().getFeatureLevel() >= FeatureLevel.SAFETY_RULES) {
+                ReachRequest pull =
+                        RegistryAuthInjector.pullRequest(use.replacement(task).getSpec(), view);
+                String error = nodes.ask(node, pull.toBuilder()).getImagePull().getError();
+                if (!error.isEmpty()) {
+                    throw refused("node " + Names.of(node) + " cannot get the image: " + error, "");
+                }
+            }
         }
     }
 
