@@ -80,7 +80,8 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
                         .findFirst()
                         .filter(failure -> !node.getSpec().getForceDrain()))
                 .or(() -> liveTasks()
-                        .filter(task -> (withData || !rules.waitsForNode(task)) && !cannotConfirmStop(task))
+                        .filter(task -> (withData || !rules.waitsForNode(task) && !rules.outlastsReplicas(task))
+                                && !cannotConfirmStop(task))
                         .map(task -> "task " + TaskNames.of(task) + " is still on the node")
                         .min(Comparator.naturalOrder()));
     }

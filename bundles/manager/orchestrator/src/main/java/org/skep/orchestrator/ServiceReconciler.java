@@ -99,6 +99,13 @@ final class ServiceReconciler implements Reconciler {
     }
 
     private void taskChanged(View view, Task before, Task after) {
+        if (before != null
+                && VolumeUse.isLive(before)
+                && (after == null || !VolumeUse.isLive(after))
+                && TaskStates.isNodeDrained(before, view)) {
+            // Global services leave a drained node after its last replica.
+            view.services().by(GLOBAL).stream().forEach(service -> dirty.add(service.getId()));
+        }
         if (after == null) {
             // The task was deleted. Only an active task needs a replacement; inactive tasks are deleted routinely by
             // the task reaper.

@@ -112,6 +112,20 @@ class MaintenanceTest {
         assertThat(world.view().tasks().onNode(world.hosts.get(index).nodeId)).isEmpty();
     }
 
+    @Test
+    void globalServiceStaysUntilReplicasHaveLeft() {
+        createOnFirstHost("shipper", "--mode global");
+        createOnFirstHost("app", "--update-order start-first");
+        world.hosts.forEach(host -> host.failingServices.add("app"));
+
+        assertFails("node drain --wait host1", "the task keeps running");
+        assertThat(hostsOf("shipper")).contains("host1");
+
+        new Faults(world).endAll();
+        run("node drain --wait host1");
+        assertThat(hostsOf("shipper")).containsExactly("host2", "host3");
+    }
+
     private void createOnFirstHost(String name, String flags) {
         Stream.of("host2", "host3").forEach(host -> run("node update --availability pause " + host));
         run("service create -d --no-resolve-image --name " + name + " " + flags + " " + name + ":good");

@@ -41,7 +41,18 @@ public record DrainRules(View view) {
         if (movesData(task, nodeId)) {
             return !(forced && neededVolumes(task, nodeId).stream().anyMatch(DrainRules::hasFailed));
         }
-        return !forced && (waitsForNode(task) || movesInUpdateOrder(task));
+        return !forced && (waitsForNode(task) || movesInUpdateOrder(task) || outlastsReplicas(task));
+    }
+
+    /** Returns whether the task is of a global service, such as a proxy, and a replica on its node may still need it. */
+    public boolean outlastsReplicas(Task task) {
+        return !PreStartSteps.isStep(task)
+                && view.services()
+                        .get(task.getServiceId())
+                        .filter(service -> service.getSpec().hasGlobal())
+                        .isPresent()
+                && view.tasks().onNode(task.getNodeId()).stream()
+                        .anyMatch(other -> VolumeUse.isLive(other) && isReplica(other));
     }
 
     /** Returns whether the task is a replica that can be replaced on another node without moving data. */

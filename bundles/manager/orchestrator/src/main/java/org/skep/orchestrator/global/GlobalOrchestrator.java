@@ -42,7 +42,12 @@ public final class GlobalOrchestrator implements ModeOrchestrator {
 
     private static void reconcile(ServicePlan plan, Node node, SlotKey key, Slot slot) {
         if (!isEligible(node, plan.service())) {
-            stop(plan, slot);
+            stop(
+                    plan,
+                    slot,
+                    task -> !TaskStates.isRunning(task)
+                            || TaskStates.isDisplaced(task, plan.view())
+                            || !Outdated.meetsConstraints(node, plan.service()));
         } else if (TaskStates.isDown(node)) {
             keepUpToDateTasks(plan, slot);
         } else if (node.getSpec().getAvailability() == Availability.ACTIVE) {
