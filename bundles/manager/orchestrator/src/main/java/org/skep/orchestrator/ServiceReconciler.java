@@ -129,6 +129,13 @@ final class ServiceReconciler implements Reconciler {
                 || stateChanged && TaskStates.hasEnded(after)
                 || !after.getStatus().getWaitsFor().isEmpty()) {
             view.services().get(after.getServiceId()).ifPresent(service -> dirty.add(service, after));
+        } else if (before != null
+                && !before.getStatus().getErr().equals(after.getStatus().getErr())) {
+            // The scheduler has rejected the task, or has now found a node.
+            view.services()
+                    .get(after.getServiceId())
+                    .filter(UpdateStates::isInProgress)
+                    .ifPresent(service -> dirty.add(service, after));
         }
     }
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.protocol.UpdateStatus;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
 
@@ -124,6 +125,23 @@ class MaintenanceTest {
         new Faults(world).endAll();
         run("node drain --wait host1");
         assertThat(hostsOf("shipper")).containsExactly("host2", "host3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stop-first", "start-first"})
+    void replicaWithoutNodeDoesNotBlockUpdate(String order) {
+        createOnFirstHost("web", "--replicas 4 --replicas-max-per-node 1 --update-order " + order);
+
+        run("service update -d --no-resolve-image --image web:2 web");
+        for (int second = 0; second < 60; second++) {
+            world.time.advance(1);
+            assertThat(hostsOf("web")).hasSizeGreaterThanOrEqualTo(2);
+        }
+
+        assertThat(world.working("web"))
+                .extracting(container -> container.image())
+                .containsExactly("web:2", "web:2", "web:2");
+        assertThat(world.services().get(0).getUpdateStatus().getState()).isEqualTo(UpdateStatus.UpdateState.COMPLETED);
     }
 
     private void createOnFirstHost(String name, String flags) {

@@ -7,9 +7,12 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.Slot;
+import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.DelayedStartReconciler;
 import org.skep.orchestrator.restart.RestartSupervisor;
@@ -39,6 +42,27 @@ final class RollingUpdate {
             // Until the promotion, the update consists of the slots of the canaries.
             int missing = Math.max(0, CheckedUpdates.canaries(plan.service().getSpec()) - started.size());
             waiting.subList(Math.min(missing, waiting.size()), waiting.size()).clear();
+        } else {
+            ignoreEarlierShortage();
+        }
+    }
+
+    /**
+     * As many slots may lack a node as before the update. They need not be the same slots, because any pending task can take
+     * the room of an old task. The update of a service that runs nowhere must still start a task.
+     */
+    private void ignoreEarlierShortage() {
+        List<SlotUpdate> pending =
+                started.stream().filter(SlotUpdate::lacksNode).toList();
+        if (!pending.isEmpty() && pending.size() < started.size() + waiting.size()) {
+            long shortage = started.stream()
+                    .filter(slot -> slot.wasIdle(plan.service()))
+                    .count();
+            Set<SlotKey> ignored = pending.stream()
+                    .limit(shortage)
+                    .map(slot -> slot.slot().key())
+                    .collect(Collectors.toSet());
+            started.removeIf(slot -> ignored.contains(slot.slot().key()));
         }
     }
 
@@ -214,7 +238,10 @@ final class RollingUpdate {
     }
 
     private void startSlot(Slot slot) {
-        if (settings.startFirst()) {
+        // A pending old task would take the room that the update frees.
+        boolean isPending = !CheckedUpdates.isUnpromoted(plan.service())
+                && slot.activeTasks().stream().allMatch(TaskStates::isUnassigned);
+        if (settings.startFirst() && !isPending) {
             plan.create(slot.key(), TaskState.RUNNING);
         } else {
             plan.replace(slot.activeTasks(), plan.newTask(slot.key(), TaskState.READY));

@@ -10,6 +10,8 @@ import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.Times;
 import org.skep.store.View;
 
 /**
@@ -104,6 +106,32 @@ record SlotUpdate(
                 .map(task -> task.getStatus().getWaitsFor())
                 .filter(id -> slot.activeTasks().stream()
                         .anyMatch(task -> task.getId().equals(id)))
+                .isPresent();
+    }
+
+    /** Returns whether nothing runs in the slot, and the scheduler has found no node for the new task. */
+    boolean lacksNode() {
+        return !slot.isRunning()
+                && startingTask
+                        .map(Task::getStatus)
+                        .filter(status -> status.getState() == TaskState.PENDING
+                                && !status.getErr().isEmpty()
+                                && status.getWaitsFor().isEmpty()
+                                && !status.getHeldBack())
+                        .isPresent();
+    }
+
+    /** Returns whether the update found no working task in the slot. The reaper keeps the old task during the update. */
+    boolean wasIdle(Service service) {
+        Instant start = Times.instant(service.getUpdateStatus().getStartedAt());
+        return slot.tasks().stream()
+                .filter(task -> !hasCurrentSpec(task, service))
+                .max(Comparator.comparing(TaskStates::createdAt))
+                .filter(task -> !TaskStates.isActive(task)
+                                && Times.instant(task.getMeta().getUpdatedAt()).isBefore(start)
+                        || !task.getStatus().hasRunningSince()
+                                && (TaskStates.isUnassigned(task)
+                                        || task.getStatus().getState() == TaskState.SHUTDOWN))
                 .isPresent();
     }
 
