@@ -66,6 +66,9 @@ public final class RebootController implements Controller {
         }
         Reboot reboot = stored.get();
         Reboot next = advance(reboot, swarm.now());
+        if (reboot.phase() == Phase.RECOVERING && next.phase() != Phase.RECOVERING && pausesAfterRecovery(reboot)) {
+            changeAvailability(reboot, Availability.ACTIVE, Availability.PAUSE);
+        }
         if (!next.equals(reboot)) {
             swarm.update(tx -> {
                 if (Reboot.stored(tx).equals(stored)) {
@@ -157,10 +160,7 @@ public final class RebootController implements Controller {
                         .orElseGet(() -> reboot.in(Phase.REBOOTING, now));
             }
             case REBOOTING -> awaitReturn(reboot, readiness);
-            case ACTIVATING -> {
-                restoreAvailability(reboot);
-                yield reboot.in(Phase.RECOVERING, now);
-            }
+            case ACTIVATING -> activate(reboot).in(Phase.RECOVERING, now);
             case RECOVERING ->
                 now.isBefore(reboot.since().plus(ACTIVATION_DELAY)) ? reboot : awaitRecovery(reboot, readiness);
             case CANCELLING, STOPPED, DONE -> reboot;
@@ -211,6 +211,24 @@ public final class RebootController implements Controller {
         }
         Status unhealthy = ask(reboot, Question.UNHEALTHY).orElse(NO_RESPONSE);
         return unhealthy.yes() ? reboot.with(unhealthy.reason()) : reboot.in(Phase.ACTIVATING, readiness.now());
+    }
+
+    private Reboot activate(Reboot reboot) {
+        restoreAvailability(reboot);
+        if (pausesAfterRecovery(reboot)) {
+            changeAvailability(reboot, Availability.PAUSE, Availability.ACTIVE);
+        }
+        return reboot;
+    }
+
+    /** A paused node starts no tasks, so the node is active until its services run again. */
+    private static boolean pausesAfterRecovery(Reboot reboot) {
+        return reboot.before().orElseThrow().availability().equals(Availability.PAUSE.name())
+                && !workingSlots(reboot).isEmpty();
+    }
+
+    private void changeAvailability(Reboot reboot, Availability from, Availability to) {
+        changeNode(reboot, spec -> spec.setAvailability(spec.getAvailability() == from ? to : spec.getAvailability()));
     }
 
     private Reboot awaitRecovery(Reboot reboot, NodeReadiness readiness) throws InterruptedException {

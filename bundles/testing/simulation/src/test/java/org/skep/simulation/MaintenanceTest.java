@@ -9,6 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.protocol.NodeSpec;
 import org.skep.protocol.UpdateStatus;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
@@ -142,6 +143,19 @@ class MaintenanceTest {
                 .extracting(container -> container.image())
                 .containsExactly("web:2", "web:2", "web:2");
         assertThat(world.services().get(0).getUpdateStatus().getState()).isEqualTo(UpdateStatus.UpdateState.COMPLETED);
+    }
+
+    @Test
+    void rebootOfPausedNodeRestartsItsServices() {
+        createOnFirstHost("db", VOLUME);
+        createOnFirstHost("shipper", "--mode global");
+        run("node update --availability pause host1");
+
+        run("node reboot -f host1");
+
+        assertThat(hostsOf("db")).containsExactly("host1");
+        assertThat(hostsOf("shipper")).contains("host1");
+        assertThat(world.node(first).getAvailability()).isEqualTo(NodeSpec.Availability.PAUSE);
     }
 
     private void createOnFirstHost(String name, String flags) {
