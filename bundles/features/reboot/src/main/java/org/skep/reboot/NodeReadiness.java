@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.protocol.Names;
@@ -67,8 +68,8 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
                         "the manager has not rejoined the quorum"));
     }
 
-    /** @param withData whether to include the tasks that run until the drain is forced */
-    Optional<String> tasks(boolean withData) {
+    /** Finds a task or a volume that the drain has failed to move, or a moved task whose replacement has failed. */
+    Optional<String> drainFailure(Map<String, Integer> workingSlots) {
         DrainRules rules = new DrainRules(view);
         return rules.blockedTasks(node.getId()).stream()
                 .map(task -> "task " + TaskNames.of(task) + " cannot move: "
@@ -79,11 +80,24 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
                                 + volume.getMove().getError())
                         .findFirst()
                         .filter(failure -> !node.getSpec().getForceDrain()))
-                .or(() -> liveTasks()
-                        .filter(task -> (withData || !rules.waitsForNode(task) && !rules.outlastsReplicas(task))
-                                && !cannotConfirmStop(task))
-                        .map(task -> "task " + TaskNames.of(task) + " is still on the node")
-                        .min(Comparator.naturalOrder()));
+                .or(() -> workingSlots.keySet().stream()
+                        .sorted()
+                        .filter(id ->
+                                services(Map.of(id, workingSlots.get(id)), true).isPresent())
+                        .flatMap(id -> slots(id, task -> task.getDrainedNodeId().equals(node.getId())))
+                        .filter(slot -> slot.state() == State.FAILED)
+                        .map(SlotHealth::reason)
+                        .findFirst());
+    }
+
+    /** @param withData whether to include the tasks that run until the drain is forced */
+    Optional<String> tasks(boolean withData) {
+        DrainRules rules = new DrainRules(view);
+        return liveTasks()
+                .filter(task -> (withData || !rules.waitsForNode(task) && !rules.outlastsReplicas(task))
+                        && !cannotConfirmStop(task))
+                .map(task -> "task " + TaskNames.of(task) + " is still on the node")
+                .min(Comparator.naturalOrder());
     }
 
     /** A broken runtime never reports that a task has stopped. The reboot stops the task, and may repair the runtime. */
@@ -139,7 +153,12 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
 
     /** Returns all slots of a replicated service, and this node's slot of a global service. */
     private Stream<SlotHealth> slots(String serviceId) {
+        return slots(serviceId, task -> true);
+    }
+
+    private Stream<SlotHealth> slots(String serviceId, Predicate<Task> selected) {
         return view.services().get(serviceId).stream().flatMap(service -> view.tasks().ofService(serviceId).stream()
+                .filter(selected)
                 .filter(task -> service.getSpec().hasReplicated()
                         || service.getSpec().hasGlobal() && task.getNodeId().equals(node.getId()))
                 .collect(Collectors.groupingBy(Task::getSlot, TreeMap::new, Collectors.toList()))

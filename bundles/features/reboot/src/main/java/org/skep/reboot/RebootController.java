@@ -116,6 +116,11 @@ public final class RebootController implements Controller {
         }
         Consensus consensus = store.consensus().orElseThrow();
         NodeReadiness readiness = new NodeReadiness(view, consensus.status(), node.get(), now);
+        Optional<String> failure =
+                reboot.phase() == Phase.DRAINING ? readiness.drainFailure(workingSlots(reboot)) : Optional.empty();
+        if (failure.isPresent()) {
+            return reboot.fail(failure.get(), now);
+        }
         boolean overdue = now.isAfter(reboot.since().plus(reboot.plan().timeout()));
         // No reboot begins late, for example in a swarm that was restored from a backup.
         Reboot next = overdue && reboot.phase().compareTo(Phase.REBOOTING) < 0

@@ -158,6 +158,18 @@ class MaintenanceTest {
         assertThat(world.node(first).getAvailability()).isEqualTo(NodeSpec.Availability.PAUSE);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"stop-first", "start-first"})
+    void rebootGivesUpWhenReplacementFails(String order) {
+        createOnFirstHost("app", "--update-order " + order);
+        world.hosts.subList(1, 3).forEach(host -> host.failingServices.add("app"));
+
+        assertFails("node reboot -f --timeout 1h host1", "the reboot stopped");
+
+        assertThat(first.boots).isZero();
+        assertThat(world.node(first).getAvailability()).isEqualTo(NodeSpec.Availability.ACTIVE);
+    }
+
     private void createOnFirstHost(String name, String flags) {
         Stream.of("host2", "host3").forEach(host -> run("node update --availability pause " + host));
         run("service create -d --no-resolve-image --name " + name + " " + flags + " " + name + ":good");
