@@ -34,10 +34,6 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
-      <artifactId>org.skep.scheduler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
       <artifactId>org.skep.shell.commands</artifactId>
     </dependency>
     <dependency>

@@ -126,6 +126,16 @@ public final class SpecsInUse {
                         .build();
     }
 
+    /** Returns the service with the specification of the tasks that no update starts. */
+    public static Service outsideUpdate(Service service) {
+        return keepsOldTasks(service) && !service.hasJobStatus() ? stable(service) : service;
+    }
+
+    /** Returns the service with the specification of the task that replaces this task on another node. */
+    public static Service revisionOf(Task task, Service service) {
+        return task.getSpecVersion().equals(service.getSpecVersion()) ? service : outsideUpdate(service);
+    }
+
     /** Returns the specification that determines the service's published ports, virtual IPs and DNS names. */
     public static ServiceSpec effective(Service service) {
         return (isOnTrial(service) ? stable(service) : service).getSpec();

@@ -170,6 +170,19 @@ class MaintenanceTest {
         assertThat(world.node(first).getAvailability()).isEqualTo(NodeSpec.Availability.ACTIVE);
     }
 
+    @Test
+    void planNamesEachServiceThatLosesTasks() {
+        createOnFirstHost("pinned", "--constraint node.hostname==host1");
+        createOnFirstHost("app", "--update-order start-first --depends-on pinned");
+        createOnFirstHost("once", "--mode global --restart-condition none");
+        createOnFirstHost("spread", "--replicas 3 --replicas-max-per-node 1");
+        createOnFirstHost("web", "--update-order start-first");
+
+        assertThat(run("node reboot --dry-run host1"))
+                .contains("service pinned ", "service app ", "service once ", "service spread ")
+                .doesNotContain("service web ");
+    }
+
     private void createOnFirstHost(String name, String flags) {
         Stream.of("host2", "host3").forEach(host -> run("node update --availability pause " + host));
         run("service create -d --no-resolve-image --name " + name + " " + flags + " " + name + ":good");

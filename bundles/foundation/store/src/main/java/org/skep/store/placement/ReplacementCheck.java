@@ -28,9 +28,16 @@ import org.skep.store.volume.VolumeUse;
 public final class ReplacementCheck {
 
     private final View view;
+    private final String drainedNodeId;
     private final Map<String, NodeInfo> loadedNodes = new HashMap<>();
 
     public ReplacementCheck(View view) {
+        this(view, "");
+    }
+
+    /** @param drainedNodeId a node that takes no replacements, for the plan of a drain that has not begun */
+    public ReplacementCheck(View view, String drainedNodeId) {
+        this.drainedNodeId = drainedNodeId;
         this.view = view;
     }
 
@@ -119,7 +126,9 @@ public final class ReplacementCheck {
         freed.forEach(info::remove);
         boolean fits = NodeFilter.acceptsIfAvailable(info, required);
         freed.forEach(info::add);
-        return fits && (NodeInfo.isAvailable(info.node()) || new DrainRules(view).mayStart(old, node.getId()));
+        return fits
+                && !node.getId().equals(drainedNodeId)
+                && (NodeInfo.isAvailable(info.node()) || new DrainRules(view).mayStart(old, node.getId()));
     }
 
     private static boolean dependsOnLoad(TaskRequirements required) {

@@ -19,6 +19,7 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.UpdateHolds;
 import org.skep.store.Capacity;
 import org.skep.store.HeapCost;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -182,7 +183,7 @@ public final class ServicePlan {
 
     /** Returns the service as its tasks must be, apart from the tasks that an update has started. */
     public Service stableService() {
-        return TaskFactory.outsideUpdate(service);
+        return SpecsInUse.outsideUpdate(service);
     }
 
     public void create(SlotKey slot, TaskState desired) {

@@ -30,16 +30,6 @@ public final class TaskFactory {
         return task.build();
     }
 
-    /** Returns the service with the specification of the tasks that no update starts. */
-    public static Service outsideUpdate(Service service) {
-        return SpecsInUse.keepsOldTasks(service) && !service.hasJobStatus() ? SpecsInUse.stable(service) : service;
-    }
-
-    /** Returns the service with the specification of the task that replaces this task on another node. */
-    public static Service revisionOf(Task task, Service service) {
-        return task.getSpecVersion().equals(service.getSpecVersion()) ? service : outsideUpdate(service);
-    }
-
     /** Creates the task for the service's current pre-start step. The task has no ports. */
     public static Task newPreStartTask(Service service, View view, Instant now) {
         int step = service.getPreStart().getStep();

@@ -11,7 +11,6 @@ import org.skep.orchestrator.plan.RestartRules;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
-import org.skep.orchestrator.plan.TaskFactory;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.RestartSupervisor;
 import org.skep.orchestrator.update.DrainImages;
@@ -111,7 +110,7 @@ final class ServiceDrain {
 
     /** During an update, an old task may fit on other nodes although its replacement does not. */
     private boolean fitsNowhere(Task task) {
-        Service revision = TaskFactory.revisionOf(task, service);
+        Service revision = SpecsInUse.revisionOf(task, service);
         return unschedulable.stream().anyMatch(other -> other.getSpecVersion().equals(revision.getSpecVersion()))
                 && replacements(task).allMatch(unschedulable::contains)
                 && !(UpdateStates.isInProgress(service)
@@ -128,7 +127,7 @@ final class ServiceDrain {
                 .filter(other -> !other.equals(task))
                 .filter(other -> !SpecsInUse.keepsOldTasks(service)
                         || other.getSpecVersion()
-                                .equals(TaskFactory.revisionOf(task, service).getSpecVersion()));
+                                .equals(SpecsInUse.revisionOf(task, service).getSpecVersion()));
     }
 
     /** @return why the remaining tasks cannot move */
@@ -191,7 +190,7 @@ final class ServiceDrain {
 
     /** Stops the task when a destination has the image, or if there is no destination to wait for. */
     private void stopOncePrepared(Task task) throws InterruptedException {
-        Service revision = TaskFactory.revisionOf(task, service);
+        Service revision = SpecsInUse.revisionOf(task, service);
         List<Node> destinations = check.destinations(task, revision.getSpec());
         Optional<DrainImages.Result> pulled = images.poll(revision, destinations, plan.view());
         if (pulled.isEmpty()) {

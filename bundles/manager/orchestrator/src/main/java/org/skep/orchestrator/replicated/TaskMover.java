@@ -28,6 +28,7 @@ import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.store.Change;
 import org.skep.store.Kind;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -249,7 +250,7 @@ public final class TaskMover implements Reconciler {
     }
 
     private static Task newReplacement(Task task, Service service, View view, Instant now) {
-        Service revision = TaskFactory.revisionOf(task, service);
+        Service revision = SpecsInUse.revisionOf(task, service);
         return TaskFactory.newTask(revision, SlotKey.of(task, service), TaskState.RUNNING, view, now).toBuilder()
                 .setNodeId(task.getRelocation().getNodeId())
                 .build();

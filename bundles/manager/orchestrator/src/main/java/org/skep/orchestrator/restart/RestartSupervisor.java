@@ -44,7 +44,7 @@ public final class RestartSupervisor {
      * @param imageNodeIds the nodes that the replacement prefers; empty for all
      */
     public static void replace(ServicePlan plan, Slot slot, Task task, List<String> imageNodeIds) {
-        replaceTasks(plan, slot, TaskFactory.revisionOf(task, plan.service()), List.of(task), imageNodeIds);
+        replaceTasks(plan, slot, SpecsInUse.revisionOf(task, plan.service()), List.of(task), imageNodeIds);
     }
 
     /** Except for a canary, a new task that runs has replaced the old task of its slot. */
