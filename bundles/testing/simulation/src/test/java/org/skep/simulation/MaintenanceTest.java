@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.UpdateStatus;
@@ -181,6 +182,21 @@ class MaintenanceTest {
         assertThat(run("node reboot --dry-run host1"))
                 .contains("service pinned ", "service app ", "service once ", "service spread ")
                 .doesNotContain("service web ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 2", "20, 1"})
+    void jobRunsAgainOnlyIfShutdownInterruptedIt(int seconds, int starts) {
+        run(
+                "service create -d --no-resolve-image --name job --mode replicated-job --constraint node.hostname==host1 job finite");
+        world.time.advance(seconds);
+
+        first.powerOff(/* orderly= */ true);
+        world.time.advance(5);
+        first.startDaemon();
+        world.time.advance(60);
+
+        assertThat(world.log).filteredOn(line -> line.contains("starts: job")).hasSize(starts);
     }
 
     private void createOnFirstHost(String name, String flags) {

@@ -345,7 +345,7 @@ public final class TaskManager {
             return;
         }
         TaskStatus before = status();
-        TaskStatus after = TaskStateMachine.statusAfter(before, action, outcome);
+        TaskStatus after = TaskStateMachine.statusAfter(before, action, withoutFalseCompletion(outcome));
         if (after != before) {
             setStatus(
                     RuntimeStatusMapper.withRuntimeStatus(after, action, outcome, controllerHandle, record.content()));
@@ -355,6 +355,17 @@ public final class TaskManager {
         } else if (!(outcome instanceof Outcome.Waiting)) {
             advance();
         }
+    }
+
+    /** Many programs exit with 0 on SIGTERM, so a job's status 0 counts only if nothing can have stopped the job. */
+    private Outcome withoutFalseCompletion(Outcome outcome) {
+        return outcome instanceof Outcome.Exited ended
+                        && ended.exit().successful()
+                        && task().hasJobIteration()
+                        && (ended.exit().disrupted()
+                                || record.hostRestarted() && context.drivers().hasLocalEngine())
+                ? new Outcome.Exited(new TaskExit(0, "its host or engine stopped before the job was seen to end", true))
+                : outcome;
     }
 
     /** Avoids filling the log with an error that is retried every second. */
