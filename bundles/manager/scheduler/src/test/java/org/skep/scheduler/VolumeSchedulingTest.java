@@ -161,7 +161,8 @@ class VolumeSchedulingTest extends SchedulerFixture {
 
         assertThat(status(task).getErr())
                 .isEqualTo(
-                        "the data of volume data is on node host-a, which is drained; to start without the data, run \"volume update data --start-empty\"");
+                        "the data of volume data is on node host-a, which is drained; to use the node, run"
+                                + " \"node update --availability active host-a\"; to start without the data, run \"volume update data --start-empty\"");
         state("a", NodeStatus.State.DOWN);
         assertThat(status(task).getErr()).contains("host-a, which is down");
         state("a", NodeStatus.State.READY);
@@ -239,7 +240,8 @@ class VolumeSchedulingTest extends SchedulerFixture {
 
         assertThat(status(task).getErr())
                 .isEqualTo(
-                        "the data of volume data is on node host-a, which is down; to start without the data, run \"volume update data --start-empty\"");
+                        "the data of volume data is on node host-a, which is down;"
+                                + " the task starts when the host returns; to start without the data, run \"volume update data --start-empty\"");
         state("a", NodeStatus.State.READY);
         assertThat(find(task).getNodeId()).isEqualTo("a");
         assertThat(find(task).getVolumeWarning()).isEmpty();

@@ -199,6 +199,24 @@ class MaintenanceTest {
         assertThat(world.log).filteredOn(line -> line.contains("starts: job")).hasSize(starts);
     }
 
+    @Test
+    void dataIsFoundOnHostThatHasJoinedAgain() {
+        createOnFirstHost("db", VOLUME);
+
+        new Faults(world).rejoin(first);
+        world.time.advance(20);
+
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
+    @Test
+    void adviceNamesTheActivationOfTheNode() {
+        createOnFirstHost("db", VOLUME);
+        run("volume update --relocate wait data");
+
+        assertThat(run("node drain --wait host1")).contains("node update --availability active host1");
+    }
+
     private void createOnFirstHost(String name, String flags) {
         Stream.of("host2", "host3").forEach(host -> run("node update --availability pause " + host));
         run("service create -d --no-resolve-image --name " + name + " " + flags + " " + name + ":good");

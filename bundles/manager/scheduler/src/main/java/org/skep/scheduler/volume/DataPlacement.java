@@ -332,11 +332,11 @@ public final class DataPlacement {
         RecoveryAdvice advice = new RecoveryAdvice(volume);
         Optional<NodeInfo> info = index.get(location.getNodeId());
         if (info.isEmpty()) {
-            return where + ", which was removed; " + advice.all();
+            return where + ", which was removed; if the host still exists, join it again; " + advice.all();
         }
         Node node = info.get().node();
         if (node.getStatus().getState() != NodeStatus.State.READY) {
-            return where + ", which is down; " + advice.all();
+            return where + ", which is down; the task starts when the host returns; " + advice.all();
         }
         if (VolumeLocations.isMoving(volume)) {
             return where + ", and is being moved";
@@ -354,7 +354,10 @@ public final class DataPlacement {
         String move = VolumeLocations.isTracked(volume)
                 ? "to move the data, run \"volume move " + name + " --to NODE\"; "
                 : "";
-        return where + ", which " + obstacle + failure + "; " + move + advice.startEmpty();
+        String activate = NodeInfo.isAvailable(node)
+                ? ""
+                : "to use the node, run \"node update --availability active " + Names.of(node) + "\"; ";
+        return where + ", which " + obstacle + failure + "; " + activate + move + advice.startEmpty();
     }
 
     /** Returns the names of the volumes that the assigned task's node must not replace with empty volumes. */

@@ -1,5 +1,7 @@
 package org.skep.control.server.volume;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -7,6 +9,8 @@ import org.skep.api.SkepException;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.session.NodeRequestBroker;
@@ -20,6 +24,9 @@ import org.slf4j.LoggerFactory;
 /** Periodically measures the data of volumes, marks outdated copies, and follows hosts that have joined again. */
 public final class VolumeSurvey {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeSurvey.class);
+
+    /** A host can join again this long before its old node is marked as down. */
+    private static final Duration DOWN_DETECTION_TIME = Duration.ofMinutes(1);
 
     private final Store store;
     private final NodeRequestBroker broker;
@@ -46,7 +53,9 @@ public final class VolumeSurvey {
             Optional<Node> node = view.nodes().get(location.getNodeId());
             // The leftovers of moves are only marked, because they are about to be deleted.
             boolean leftover = DeletionRules.isDisposable(location);
-            if (node.isEmpty() && !leftover) {
+            if (node.filter(found -> found.getStatus().getState() != NodeStatus.State.DOWN)
+                            .isEmpty()
+                    && !leftover) {
                 followRejoinedHost(volume, location, view);
                 return false;
             }
@@ -92,11 +101,18 @@ public final class VolumeSurvey {
 
     /** A host that leaves the swarm and joins again has a new node ID, and still has its data. */
     private void followRejoinedHost(Volume volume, VolumeLocation location, View view) throws InterruptedException {
-        Optional<Node> node = view.nodes()
-                .named(location.getHostname())
-                .filter(VolumeNodes::isReady)
-                .filter(found -> VolumeLocations.find(volume, found.getId()).isEmpty());
-        if (node.isPresent() && query(node.get(), volume, false).getHasContent()) {
+        // A node that was a member beside the old node is another host with the same name.
+        Instant earliestJoin = view.nodes()
+                .get(location.getNodeId())
+                .map(old -> Times.instant(old.getStatus().getSince()).minus(DOWN_DETECTION_TIME))
+                .orElse(Instant.MIN);
+        Optional<Node> node = view.nodes().all().stream()
+                .filter(found -> found.getDescription().getHostname().equalsIgnoreCase(location.getHostname())
+                        && VolumeNodes.isReady(found))
+                .filter(found -> Times.instant(found.getMeta().getCreatedAt()).isAfter(earliestJoin))
+                .filter(found -> VolumeLocations.find(volume, found.getId()).isEmpty())
+                .findFirst();
+        if (node.isPresent() && hasRecordedData(query(node.get(), volume, false), location)) {
             change(
                     volume,
                     location,
@@ -108,6 +124,13 @@ public final class VolumeSurvey {
                                             .setNodeId(node.get().getId())
                                             .build()));
         }
+    }
+
+    private static boolean hasRecordedData(VolumeData found, VolumeLocation location) {
+        return found.getHasContent()
+                || found.getExists()
+                        && location.getData().getExists()
+                        && !location.getData().getHasContent();
     }
 
     private VolumeData query(Node node, Volume volume, boolean measure) throws InterruptedException {
