@@ -217,6 +217,19 @@ class MaintenanceTest {
         assertThat(run("node drain --wait host1")).contains("node update --availability active host1");
     }
 
+    @Test
+    void moveRequiresTheDependenciesOfTheTask() {
+        createOnFirstHost("queue", "--replicas 1");
+        createOnFirstHost("db", VOLUME + " --depends-on queue:healthy");
+        world.hosts.forEach(host -> host.failingServices.add("queue"));
+        world.working("queue").get(0).end(1);
+        world.time.advance(30);
+
+        assertFails("volume move data --to host2", "waits until queue");
+
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
     private void createOnFirstHost(String name, String flags) {
         Stream.of("host2", "host3").forEach(host -> run("node update --availability pause " + host));
         run("service create -d --no-resolve-image --name " + name + " " + flags + " " + name + ":good");

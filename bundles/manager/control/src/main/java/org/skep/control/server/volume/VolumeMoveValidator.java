@@ -1,21 +1,27 @@
 package org.skep.control.server.volume;
 
+import java.time.Instant;
+import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
+import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.store.RegistryAuthInjector;
 import org.skep.store.SpecsInUse;
+import org.skep.store.StartOrder;
 import org.skep.store.View;
 import org.skep.store.placement.ReplacementCheck;
+import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
 
 /** Checks that a volume's data can change its node. */
@@ -37,14 +43,27 @@ public record VolumeMoveValidator(View view) {
             view.services()
                     .get(task.getServiceId())
                     .filter(service -> VolumeUse.isActive(task))
-                    .flatMap(service -> check.reserveOn(node, task, SpecsInUse.effective(service)))
+                    .flatMap(service -> check.reserveOn(node, task, SpecsInUse.effective(service))
+                            .or(() -> findUnmetDependency(task, service)))
                     .ifPresent(reason -> {
                         throw refused(
                                 "service " + task.getServiceAnnotations().getName()
                                         + " cannot follow the data, because " + reason,
-                                "choose another node, or change the service first");
+                                "remove the cause, or choose another node");
                     });
         }
+    }
+
+    /** A dependency that is starting delays the task only briefly, and a drain may itself have stopped a dependency. */
+    private Optional<String> findUnmetDependency(Task task, Service service) {
+        DrainRules rules = new DrainRules(view);
+        SlotHealthRules health = rules.slotHealth(Instant.now());
+        return new StartOrder(view)
+                .obstacle(service.getId())
+                .filter(any ->
+                        task.getStatus().getState() == TaskState.RUNNING && !health.dependsOnStartingService(service))
+                .filter(any -> !rules.isDrained(task.getNodeId()) || !health.dependsOnServiceWithoutNode(service))
+                .map("the new task "::concat);
     }
 
     /** Has the node pull the images of the volume's running tasks. An older node pulls only for a task. */
