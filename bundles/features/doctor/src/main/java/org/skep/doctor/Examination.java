@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -23,6 +25,7 @@ import org.skep.api.check.Finding;
 import org.skep.api.check.SwarmCheck;
 import org.skep.api.swarm.NodeInfo;
 import org.skep.api.swarm.NodeQueries.Responses;
+import org.skep.control.Diagnostics;
 import org.skep.doctor.CheckRunner.Result;
 import org.skep.doctor.HostChecks.Part;
 import org.skep.doctor.HostChecks.Report;
@@ -30,8 +33,8 @@ import org.skep.doctor.HostChecks.Request;
 import org.skep.doctor.Hosts.Host;
 
 /** Runs the checks of nodes and of the swarm, and combines their findings. */
-@Component(service = Examination.class)
-public final class Examination {
+@Component(service = {Examination.class, Diagnostics.class})
+public final class Examination implements Diagnostics {
 
     private static final Duration SWARM_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration MAX_CLOCK_OFFSET = Duration.ofSeconds(2);
@@ -61,6 +64,20 @@ public final class Examination {
 
     void removeCheck(SwarmCheck check) {
         swarmChecks.remove(check);
+    }
+
+    @Override
+    public SortedMap<String, String> errors() throws InterruptedException {
+        SortedMap<String, String> errors = new TreeMap<>();
+        for (Result result : run(hosts.all(), /* wholeSwarm= */ true)) {
+            if (result.finding().error()) {
+                errors.putIfAbsent(
+                        result.check()
+                                + result.finding().node().map(" on "::concat).orElse(""),
+                        result.finding().problem());
+            }
+        }
+        return errors;
     }
 
     /** @param wholeSwarm whether to include the findings that concern none of the nodes */

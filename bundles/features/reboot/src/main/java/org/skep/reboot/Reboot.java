@@ -30,13 +30,16 @@ public record Reboot(
     /** @param losesQuorum whether the admin has accepted that the swarm has no quorum while the node is down */
     public record Step(String nodeId, String hostname, boolean losesQuorum) {}
 
-    /** @param workingSlots the number of working slots of each service that had a task on the node, by its ID */
+    /** @param workingSlots the number of working slots of each service that had a task on the node, by its ID
+     * @param errors the keys of the errors that {@code doctor} reported
+     */
     public record Before(
             String bootId,
             String availability,
             boolean forceDrain,
             Map<String, Integer> workingSlots,
-            boolean servedClients) {}
+            boolean servedClients,
+            List<String> errors) {}
 
     /** The phases up to {@link #RECOVERING} are those of one step, in their order. */
     public enum Phase {

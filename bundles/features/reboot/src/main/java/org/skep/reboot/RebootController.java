@@ -2,6 +2,7 @@ package org.skep.reboot;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -9,11 +10,13 @@ import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.NodeQueries;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmTransaction;
 import org.skep.api.swarm.Topic;
+import org.skep.control.Diagnostics;
 import org.skep.control.server.ManagerStore;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
@@ -41,9 +44,14 @@ public final class RebootController implements Controller {
 
     private final ManagerStore store;
     private final NodeQueries queries;
+    private final List<Diagnostics> diagnostics;
 
     @Activate
-    public RebootController(@Reference ManagerStore store, @Reference NodeQueries queries) {
+    public RebootController(
+            @Reference ManagerStore store,
+            @Reference NodeQueries queries,
+            @Reference(policyOption = ReferencePolicyOption.GREEDY) List<Diagnostics> diagnostics) {
+        this.diagnostics = diagnostics;
         this.store = store;
         this.queries = queries;
     }
@@ -182,7 +190,8 @@ public final class RebootController implements Controller {
                         node.getSpec().getAvailability().name(),
                         node.getSpec().getForceDrain(),
                         readiness.workingSlots(),
-                        servesClients));
+                        servesClients,
+                        List.copyOf(errors().keySet())));
     }
 
     private static Optional<String> safety(Reboot reboot, NodeReadiness readiness) {
@@ -244,10 +253,19 @@ public final class RebootController implements Controller {
             }
         }
         boolean inactive = readiness.node().getSpec().getAvailability() != Availability.ACTIVE;
-        return readiness
-                .services(workingSlots(reboot), inactive)
-                .map(reboot::with)
+        Optional<String> missing = readiness.services(workingSlots(reboot), inactive);
+        if (missing.isPresent()) {
+            return reboot.with(missing.get());
+        }
+        return errors().entrySet().stream()
+                .filter(error -> !reboot.before().orElseThrow().errors().contains(error.getKey()))
+                .findFirst()
+                .map(error -> reboot.with("doctor reports a new error: " + error.getKey() + ": " + error.getValue()))
                 .orElseGet(() -> reboot.nextStep(readiness.now()));
+    }
+
+    private Map<String, String> errors() throws InterruptedException {
+        return diagnostics.isEmpty() ? Map.of() : diagnostics.get(0).errors();
     }
 
     private Optional<Status> ask(Reboot reboot, Question question) throws InterruptedException {

@@ -210,7 +210,7 @@ final class RebootFixture implements AutoCloseable {
                     .filter(task -> VolumeUse.isLive(task) && NodeRules.isHealthy(node(task.getNodeId())))
                     .toList()
                     .forEach(task -> tx.update(run(task))));
-            new RebootController(control.store(), queries).reconcile(swarm);
+            new RebootController(control.store(), queries, List.of()).reconcile(swarm);
         }
     }
 

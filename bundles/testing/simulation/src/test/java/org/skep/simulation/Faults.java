@@ -11,7 +11,10 @@ record Faults(World world) {
     void prepare(Dice dice) {
         List<Host> hosts = dice.pick(List.of(world.hosts, List.of(dice.pick(world.hosts))));
         List<String> names = hosts.stream().map(host -> host.name).toList();
-        if (dice.random().nextBoolean() || world.services().isEmpty()) {
+        if (dice.between(0, 5) == 0) {
+            world.log(names + " lose the overlay network at the next boot");
+            hosts.forEach(host -> host.losesNetworkAtBoot = true);
+        } else if (dice.random().nextBoolean() || world.services().isEmpty()) {
             world.log(names + " cannot reach the registry");
             hosts.forEach(host -> host.reachesRegistry = false);
         } else {
@@ -51,6 +54,8 @@ record Faults(World world) {
         for (Host host : world.hosts) {
             host.reachesRegistry = true;
             host.failingServices.clear();
+            host.losesNetworkAtBoot = false;
+            host.networkBroken = false;
             reconnect(host);
         }
     }

@@ -230,6 +230,16 @@ class MaintenanceTest {
         assertThat(hostsOf("db")).containsExactly("host1");
     }
 
+    @Test
+    void rebootStopsAtNewErrorOfDoctor() {
+        first.losesNetworkAtBoot = true;
+
+        assertFails("node reboot -f --timeout 1m --all", "host1 drops overlay traffic");
+        assertThat(world.hosts).extracting(host -> host.boots).containsExactly(1, 0, 0);
+
+        run("node reboot -f --timeout 1m host2");
+    }
+
     private void createOnFirstHost(String name, String flags) {
         Stream.of("host2", "host3").forEach(host -> run("node update --availability pause " + host));
         run("service create -d --no-resolve-image --name " + name + " " + flags + " " + name + ":good");

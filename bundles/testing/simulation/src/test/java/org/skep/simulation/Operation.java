@@ -71,8 +71,10 @@ final class Operation {
 
     void reboot(Host host, String flags) {
         int boots = host.boots;
+        boolean wasBroken = host.networkBroken;
         plan = world.run("node reboot --dry-run " + flags + host.nodeId).output();
         if (world.run("node reboot -f --timeout 90s " + flags + host.nodeId).succeeded()) {
+            require(wasBroken || !host.networkBroken, "a successful reboot has broken nothing", host.name);
             require(host.boots > boots, "a successful reboot has rebooted the host", host.name);
             before.forEach((service, count) -> require(
                     world.workingSlots(service) >= count || planFor(service).contains("not restarted"),

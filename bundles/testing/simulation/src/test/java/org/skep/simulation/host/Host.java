@@ -28,6 +28,8 @@ public final class Host {
     public boolean reachesRegistry = true;
     public String nodeId = "";
     public int boots;
+    public boolean losesNetworkAtBoot;
+    public boolean networkBroken;
 
     final SimulatedTime time;
     final ContainerObserver observer;
@@ -94,6 +96,7 @@ public final class Host {
         partitioned = wasPartitioned;
         working().forEach(container -> container.end(orderly ? 0 : 255));
         boots++;
+        networkBroken |= losesNetworkAtBoot;
     }
 
     public void setPartitioned(boolean value) {

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.service.component.ComponentConstants;
 import org.skep.allocator.Allocator;
@@ -157,11 +159,19 @@ public final class SimulatedManager implements AutoCloseable {
         start(new VolumeController(store, loops, requests));
         start(new ReleaseReconciler(store, control.stacks(), loops));
         start(new MoveController(store, loops, requests), ComponentConstants.DEACTIVATION_REASON_REFERENCE);
-        run("reboot", new RebootController(control.store(), queries));
+        run("reboot", new RebootController(control.store(), queries, List.of(this::diagnose)));
         run("jobs", new ScheduleController(new CronSchedules()));
         run("releases", new AutoPromoter());
         run("ingress", new RouteController());
         hosts.forEach(host -> host.setLeader(Optional.of(dispatcher)));
+    }
+
+    private SortedMap<String, String> diagnose() {
+        SortedMap<String, String> errors = new TreeMap<>();
+        hosts.stream()
+                .filter(host -> host.networkBroken)
+                .forEach(host -> errors.put(host.name, host.name + " drops overlay traffic"));
+        return errors;
     }
 
     private <T> T start(T component, Object... closeArguments) {
