@@ -240,6 +240,24 @@ class MaintenanceTest {
         run("node reboot -f --timeout 1m host2");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"node drain --dry-run host1", "volume move --dry-run data --to host2"})
+    void dryRunNamesTheServiceAndChangesNothing(String command) {
+        createOnFirstHost("db", VOLUME);
+        long index = world.view().index();
+
+        assertThat(run(command)).contains("service db stops");
+
+        assertThat(world.view().index()).isEqualTo(index);
+    }
+
+    @Test
+    void dryRunOfMoveFailsAsTheMoveWould() {
+        createOnFirstHost("db", VOLUME + " --generic-resource gpu=1");
+
+        assertFails("volume move --dry-run data --to host2", "insufficient resources");
+    }
+
     private void createOnFirstHost(String name, String flags) {
         Stream.of("host2", "host3").forEach(host -> run("node update --availability pause " + host));
         run("service create -d --no-resolve-image --name " + name + " " + flags + " " + name + ":good");

@@ -56,7 +56,7 @@ final class Operation {
     }
 
     void drain(Host host) {
-        plan = world.run("node reboot --dry-run --move-volumes " + host.nodeId).output();
+        plan = world.run("node drain --dry-run " + host.nodeId).output();
         List<Container> global = host.working().stream().filter(this::isGlobal).toList();
         boolean succeeded =
                 world.run("node drain --wait --timeout 2m " + host.nodeId).succeeded();
@@ -188,7 +188,7 @@ final class Operation {
 
     private String planFor(String service) {
         return plan.lines()
-                .filter(line -> line.contains("- service " + service + " "))
+                .filter(line -> line.matches("( +- )?service " + service + " .*"))
                 .collect(Collectors.joining());
     }
 

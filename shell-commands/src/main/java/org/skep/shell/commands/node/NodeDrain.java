@@ -14,11 +14,13 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
 import org.skep.control.Control;
+import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.Task;
+import org.skep.protocol.control.InterruptionPlan;
 import org.skep.protocol.value.GoDuration;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.value.ValueErrors;
@@ -67,6 +69,9 @@ public final class NodeDrain implements ShellCommand, Validatable {
             description = "Stop the tasks at once, and also the tasks whose volumes cannot move")
     private boolean force;
 
+    @Option(names = "--dry-run", description = "Show the services that would be interrupted, without draining")
+    private boolean dryRun;
+
     private final Control control;
     private final InstantSource clock;
     private CommandSpec command;
@@ -88,6 +93,10 @@ public final class NodeDrain implements ShellCommand, Validatable {
 
     @Override
     public void validate() {
+        if (dryRun && force) {
+            throw new ParameterException(
+                    command.commandLine(), "--dry-run cannot be used with --force, which stops all tasks");
+        }
 
         if (timeout != null && !waits()) {
             throw new ParameterException(command.commandLine(), "--timeout requires --wait");
@@ -101,6 +110,10 @@ public final class NodeDrain implements ShellCommand, Validatable {
     @Override
     public Outcome run(Session session) throws InterruptedException {
 
+        if (dryRun) {
+            String id = control.nodes().get(node).getId();
+            return describe(control.leader().call(leader -> leader.planDrain(LeaderStub.reference(id))));
+        }
         List<Task> tasks =
                 waits() ? control.tasks().onNode(control.nodes().get(node).getId()) : List.of();
         Node drained = NodeEdits.update(control, node, spec -> spec.setAvailability(NodeSpec.Availability.DRAIN)
@@ -110,6 +123,12 @@ public final class NodeDrain implements ShellCommand, Validatable {
             new DrainProgress(control, clock, session).await(drained, node, tasks, Optional.ofNullable(timeout));
         }
         return Outcome.text(node);
+    }
+
+    public static Outcome describe(InterruptionPlan plan) {
+        return plan.getLinesCount() == 0
+                ? Outcome.text("no service is interrupted")
+                : new Outcome.Text(plan.getLinesList());
     }
 
     /** Accepts all Go durations, such as 0 and 1.5m, as the released flag did. */

@@ -19,6 +19,7 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.control.MoveVolumeRequest;
 import org.skep.shell.commands.completion.NodeNames;
 import org.skep.shell.commands.completion.VolumeNames;
+import org.skep.shell.commands.node.NodeDrain;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,6 +53,9 @@ public final class VolumeMoveCommand implements ShellCommand {
     @Mixin
     private TimeoutOption timeout = new TimeoutOption();
 
+    @Option(names = "--dry-run", description = "Show the services that would be interrupted, without moving")
+    private boolean dryRun;
+
     private final Control control;
 
     @Activate
@@ -61,12 +65,15 @@ public final class VolumeMoveCommand implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        List<Volume> group = control.leader()
-                .call(leader -> leader.moveVolume(MoveVolumeRequest.newBuilder()
-                        .setReference(reference)
-                        .setNode(node)
-                        .build()))
-                .getVolumesList();
+        MoveVolumeRequest request = MoveVolumeRequest.newBuilder()
+                .setReference(reference)
+                .setNode(node)
+                .build();
+        if (dryRun) {
+            return NodeDrain.describe(control.leader().call(leader -> leader.planVolumeMove(request)));
+        }
+        List<Volume> group =
+                control.leader().call(leader -> leader.moveVolume(request)).getVolumesList();
         List<String> names = group.stream().map(Names::of).toList();
         if (!detach.isSet()) {
             timeout.await("the move of volume " + reference, "volume ls", () -> new VolumeMoveProgress(control, session)

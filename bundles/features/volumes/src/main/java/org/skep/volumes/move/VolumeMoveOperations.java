@@ -21,10 +21,12 @@ import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.advice.RecoveryAdvice;
 import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.InterruptionPlan;
 import org.skep.protocol.control.VolumeList;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.store.View;
+import org.skep.store.placement.Interruptions;
 import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
 
@@ -41,6 +43,16 @@ public final class VolumeMoveOperations implements ControlMethods {
 
     @Override
     public void register(MethodBindings api) {
+        api.addUnary(ControlGrpc.getPlanVolumeMoveMethod(), call -> {
+            View view = store.view();
+            List<Volume> group = queue(
+                    view,
+                    ReferenceResolver.volume(view, call.getReference()),
+                    NodeOperations.findByNameOrId(view, call.getNode()));
+            return InterruptionPlan.newBuilder()
+                    .addAllLines(new Interruptions(view, /* moveVolumes= */ true).of(group))
+                    .build();
+        });
         api.addUnary(ControlGrpc.getMoveVolumeMethod(), call -> VolumeList.newBuilder()
                 .addAllVolumes(move(call.getReference(), call.getNode()))
                 .build());

@@ -30,10 +30,12 @@ import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.InterruptionPlan;
 import org.skep.protocol.control.NodeList;
 import org.skep.store.Consensus;
 import org.skep.store.ManagerContent;
 import org.skep.store.View;
+import org.skep.store.placement.Interruptions;
 import org.skep.store.volume.DrainRules;
 
 /** Serves the Control API calls for nodes. */
@@ -93,6 +95,13 @@ public final class NodeOperations implements ControlMethods {
 
     @Override
     public void register(MethodBindings api) {
+        api.addUnary(ControlGrpc.getPlanDrainMethod(), call -> {
+            View view = store.view();
+            return InterruptionPlan.newBuilder()
+                    .addAllLines(new Interruptions(view, /* moveVolumes= */ true)
+                            .of(findByNameOrId(view, call.getReference())))
+                    .build();
+        });
         api.addList(ControlGrpc.getListNodesMethod(), call -> list(), part -> NodeList.newBuilder()
                 .addAllNodes(part)
                 .build());

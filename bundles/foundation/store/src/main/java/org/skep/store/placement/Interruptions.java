@@ -1,4 +1,4 @@
-package org.skep.reboot;
+package org.skep.store.placement;
 
 import java.util.Comparator;
 import java.util.List;
@@ -16,22 +16,23 @@ import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.Volume;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.store.SpecsInUse;
 import org.skep.store.StartOrder;
 import org.skep.store.View;
-import org.skep.store.placement.ReplacementCheck;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
 
-/** Predicts which services are unavailable for a time when a node reboots, from the current placement. */
-record Interruptions(View view, boolean moveVolumes) {
+/** Predicts which services are unavailable for a time when a node is drained or reboots, from the current placement. */
+public record Interruptions(View view, boolean moveVolumes) {
 
+    private static final String WAITS_FOR_VOLUME = "stops on the node until its volume is available again";
     private static final String STOPS_FIRST =
             "stops until its replacement runs, because its update order is stop-first";
 
     /** Returns a line for each service, sorted by name. */
-    List<String> of(Node node) {
+    public List<String> of(Node node) {
         Map<String, List<Task>> tasksByService = view.tasks().onNode(node.getId()).stream()
                 .filter(task -> VolumeUse.isLive(task) && VolumeUse.isActive(task))
                 .collect(Collectors.groupingBy(Task::getServiceId));
@@ -78,6 +79,16 @@ record Interruptions(View view, boolean moveVolumes) {
                 .toList();
     }
 
+    /** Like {@link #of(Node)}, for the move of volumes. */
+    public List<String> of(List<Volume> volumes) {
+        return volumes.stream()
+                .flatMap(volume -> new VolumeUse(view).liveTasks(volume).stream())
+                .map(task -> "service " + task.getServiceAnnotations().getName() + " " + WAITS_FOR_VOLUME)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     private static boolean isLasting(String reason) {
         return reason != null && !reason.equals(STOPS_FIRST);
     }
@@ -96,7 +107,7 @@ record Interruptions(View view, boolean moveVolumes) {
             return Optional.of("stops on the node, and waits there with its volume");
         }
         if (spec.hasReplicated() && tasks.stream().anyMatch(rules::needsData)) {
-            return Optional.of("stops on the node until its volume is available again");
+            return Optional.of(WAITS_FOR_VOLUME);
         }
 
         if (!ServiceDefaults.startsFirst(spec.getUpdate(), spec)
