@@ -258,6 +258,17 @@ class MaintenanceTest {
         assertFails("volume move --dry-run data --to host2", "insufficient resources");
     }
 
+    @Test
+    void updateOfGlobalServiceWaitsForEveryNode() {
+        createOnFirstHost("agent", "--mode global --update-delay 20s");
+
+        run("service update --no-resolve-image --image agent:2 agent");
+
+        assertThat(world.working("agent"))
+                .extracting(container -> container.image())
+                .containsExactly("agent:2", "agent:2", "agent:2");
+    }
+
     private void createOnFirstHost(String name, String flags) {
         Stream.of("host2", "host3").forEach(host -> run("node update --availability pause " + host));
         run("service create -d --no-resolve-image --name " + name + " " + flags + " " + name + ":good");

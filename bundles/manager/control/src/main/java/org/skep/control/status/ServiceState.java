@@ -16,6 +16,7 @@ import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus;
@@ -67,7 +68,7 @@ public record ServiceState(
         }
         long running = count(slots, SlotStatus::runs);
         long done = count(slots, place -> place.phase() == Phase.CONVERGED);
-        long total = total(service.getSpec(), slots);
+        long total = total(service, slots);
         // The phase, reason and last failure are computed by instance methods, so first create an instance without
         // them.
         ServiceState countsOnly =
@@ -97,11 +98,17 @@ public record ServiceState(
         return slots.stream().filter(SlotStatus::counts).filter(filter).count();
     }
 
-    private static long total(ServiceSpec spec, List<SlotStatus> slots) {
+    private static long total(Service service, List<SlotStatus> slots) {
+        ServiceSpec spec = service.getSpec();
+        boolean updating = isUpdating(service);
         return switch (spec.getModeCase()) {
             case REPLICATED -> spec.getReplicated().getReplicas();
             case REPLICATED_JOB -> spec.getReplicatedJob().getTotalCompletions();
-            default -> count(slots, place -> true);
+            // The nodes that an update has not reached yet need a new task too.
+            default ->
+                slots.stream()
+                        .filter(slot -> slot.counts() || updating && slot.task().getDesiredState() == TaskState.RUNNING)
+                        .count();
         };
     }
 
@@ -163,7 +170,12 @@ public record ServiceState(
 
     /** Whether an update or a rollback is in progress. */
     public boolean updating() {
-        return update() == UpdateStatus.UpdateState.UPDATING || update() == UpdateStatus.UpdateState.ROLLBACK_STARTED;
+        return isUpdating(service);
+    }
+
+    private static boolean isUpdating(Service service) {
+        UpdateStatus.UpdateState state = service.getUpdateStatus().getState();
+        return state == UpdateStatus.UpdateState.UPDATING || state == UpdateStatus.UpdateState.ROLLBACK_STARTED;
     }
 
     /** Whether an update with canaries or checks is in progress. A check can fail the update until its end. */
