@@ -1,6 +1,8 @@
 package org.skep.scheduler;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,6 +12,7 @@ import org.skep.api.scheduling.PlacementStrategy;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.Volume;
 import org.skep.protocol.placement.InvalidConstraintException;
 import org.skep.scheduler.index.NodeIndex;
@@ -192,7 +195,15 @@ final class SchedulerLoop implements Reconciler {
         stoppedBeforeAssignment.values().forEach(decisions::shutDown);
         stoppedBeforeAssignment.clear();
         StartOrder startOrder = new StartOrder(view);
-        for (PendingGroup group : pendingTasks.takeDirty()) {
+        List<PendingGroup> groups = new ArrayList<>(pendingTasks.takeDirty());
+        // The room that an update has freed belongs to the replacement, not to a task that has waited longer.
+        groups.sort(Comparator.comparing(group -> view.services()
+                .get(group.groupKey().key().id())
+                .map(service -> service.getUpdateStatus().getState())
+                .filter(state -> state == UpdateStatus.UpdateState.UPDATING
+                        || state == UpdateStatus.UpdateState.ROLLBACK_STARTED)
+                .isEmpty()));
+        for (PendingGroup group : groups) {
             if (!group.blocked()) {
                 startOrder
                         .obstacle(group.groupKey().key().id())

@@ -269,6 +269,19 @@ class MaintenanceTest {
                 .containsExactly("agent:2", "agent:2", "agent:2");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--replicas 1", "--mode global", VOLUME})
+    void replacementGetsTheRoomOfItsOldTask(String flags) {
+        String large = "--constraint node.hostname==host1 --reserve-cpu 3 ";
+        createOnFirstHost("web", large + flags);
+        run("service create -d --no-resolve-image --name other " + large + "other");
+        world.time.advance(10);
+
+        run("service update --force web");
+
+        assertThat(hostsOf("web")).containsExactly("host1");
+    }
+
     private void createOnFirstHost(String name, String flags) {
         Stream.of("host2", "host3").forEach(host -> run("node update --availability pause " + host));
         run("service create -d --no-resolve-image --name " + name + " " + flags + " " + name + ":good");
