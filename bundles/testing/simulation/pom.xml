@@ -106,4 +106,17 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- CallRedirector uses this agent. -->
+          <argLine>${argLine} "-javaagent:${settings.localRepository}/net/bytebuddy/byte-buddy-agent/${byte.buddy.version}/byte-buddy-agent-${byte.buddy.version}.jar"</argLine>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>
