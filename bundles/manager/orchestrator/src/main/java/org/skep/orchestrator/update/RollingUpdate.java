@@ -188,7 +188,16 @@ final class RollingUpdate {
 
     private Optional<String> startSlots() {
         ReplacementCheck check = new ReplacementCheck(plan.view());
-        Optional<String> obstacle = Optional.empty();
+        // A task that cannot leave a broken node fails the update at once, in either order.
+        Optional<String> obstacle = waiting.stream()
+                .flatMap(slot -> slot.slot().activeTasks().stream())
+                .filter(this::runsOnUnhealthyNode)
+                .flatMap(task -> new ReplacementCheck(plan.view())
+                        .reserve(task, plan.service().getSpec()).stream())
+                .findFirst();
+        if (obstacle.isPresent()) {
+            return obstacle;
+        }
         long limit = slotsToStart();
         long count = 0;
         // Slots without a running task are updated before the others.
@@ -199,7 +208,9 @@ final class RollingUpdate {
         while (count < limit && slots.hasNext()) {
             Slot slot = slots.next();
             obstacle = slot.activeTasks().stream()
-                    .filter(this::needsCheck)
+
+                    // With start-first, an old task stays while its new task waits for room.
+                    .filter(task -> TaskStates.isRunning(task) && !settings.startFirst())
                     .findFirst()
                     .flatMap(task -> check.reserve(task, plan.service().getSpec()));
             if (obstacle.isEmpty()) {
@@ -210,15 +221,13 @@ final class RollingUpdate {
         return count == 0 && started.stream().noneMatch(this::countsTowardParallelism) ? obstacle : Optional.empty();
     }
 
-    /** With start-first, an old task stays while its new task waits for room. A broken node is reported at once. */
-    private boolean needsCheck(Task task) {
+    private boolean runsOnUnhealthyNode(Task task) {
         return TaskStates.isRunning(task)
-                && (!settings.startFirst()
-                        || plan.view()
-                                .nodes()
-                                .get(task.getNodeId())
-                                .filter(NodeRules::isHealthy)
-                                .isEmpty());
+                && plan.view()
+                        .nodes()
+                        .get(task.getNodeId())
+                        .filter(node -> !NodeRules.isHealthy(node))
+                        .isPresent();
     }
 
     /** Returns whether an old task must stop before its replacement can start, although the order is start-first. */
