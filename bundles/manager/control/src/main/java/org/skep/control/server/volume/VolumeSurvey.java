@@ -112,7 +112,7 @@ public final class VolumeSurvey {
                 .filter(found -> Times.instant(found.getMeta().getCreatedAt()).isAfter(earliestJoin))
                 .filter(found -> VolumeLocations.find(volume, found.getId()).isEmpty())
                 .findFirst();
-        if (node.isPresent() && hasRecordedData(query(node.get(), volume, false), location)) {
+        if (node.isPresent() && query(node.get(), volume, false).getHasContent()) {
             change(
                     volume,
                     location,
@@ -124,13 +124,6 @@ public final class VolumeSurvey {
                                             .setNodeId(node.get().getId())
                                             .build()));
         }
-    }
-
-    private static boolean hasRecordedData(VolumeData found, VolumeLocation location) {
-        return found.getHasContent()
-                || found.getExists()
-                        && location.getData().getExists()
-                        && !location.getData().getHasContent();
     }
 
     private VolumeData query(Node node, Volume volume, boolean measure) throws InterruptedException {
