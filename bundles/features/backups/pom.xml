@@ -90,20 +90,30 @@
       <artifactId>org.skep.node</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
-      <artifactId>org.skep.git</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
-      <artifactId>org.skep.ingress</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
-      <artifactId>org.skep.releases</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The in-memory backup target, for the simulation. -->
+            <id>testing</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <archive combine.self="override" />
+              <excludes>
+                <exclude>**/*Test.class</exclude>
+                <exclude>**/*Test$*.class</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -59,6 +59,43 @@
     </dependency>
     <dependency>
       <groupId>org.skep</groupId>
+      <artifactId>org.skep.alerts</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.git</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.image.updates</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.node</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.backups</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.backups</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
+      <artifactId>org.skep.api</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.skep</groupId>
       <artifactId>org.skep.shell.commands</artifactId>
       <scope>test</scope>
     </dependency>

@@ -1,4 +1,4 @@
-package org.skep.backups.model;
+package org.skep.simulation.release;
 
 import java.io.InputStream;
 import java.util.List;

@@ -1,11 +1,11 @@
-package org.skep.backups.model;
+package org.skep.simulation.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.skep.backups.model.Shop.ADMIN;
-import static org.skep.backups.model.Shop.LIMITED;
-import static org.skep.backups.model.ShopFiles.STACK;
-import static org.skep.backups.model.ShopFiles.WEB;
 import static org.skep.control.server.ManagerFixture.assertRefused;
+import static org.skep.simulation.release.Shop.ADMIN;
+import static org.skep.simulation.release.Shop.LIMITED;
+import static org.skep.simulation.release.ShopFiles.STACK;
+import static org.skep.simulation.release.ShopFiles.WEB;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package org.skep.backups.model;
+package org.skep.simulation.release;
 
 import java.util.EnumSet;
 import java.util.Set;

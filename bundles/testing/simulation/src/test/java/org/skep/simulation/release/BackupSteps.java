@@ -1,4 +1,4 @@
-package org.skep.backups.model;
+package org.skep.simulation.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

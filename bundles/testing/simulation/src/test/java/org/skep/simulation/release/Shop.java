@@ -1,4 +1,4 @@
-package org.skep.backups.model;
+package org.skep.simulation.release;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;

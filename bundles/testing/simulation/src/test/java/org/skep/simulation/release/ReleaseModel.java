@@ -1,4 +1,4 @@
-package org.skep.backups.model;
+package org.skep.simulation.release;
 
 import java.util.List;
 import java.util.Optional;
