@@ -84,25 +84,5 @@
       <artifactId>org.skep.shell.commands</artifactId>
       <type>test-jar</type>
     </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
-      <artifactId>org.skep.allocator</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
-      <artifactId>org.skep.orchestrator</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
-      <artifactId>org.skep.scheduler</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.skep</groupId>
-      <artifactId>org.skep.node</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

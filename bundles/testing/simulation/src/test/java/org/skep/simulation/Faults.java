@@ -37,16 +37,20 @@ record Faults(World world) {
             case "power failure" -> host.powerOff(/* orderly= */ false);
             case "shutdown" -> host.powerOff(/* orderly= */ true);
             case "daemon restart" -> host.stopDaemon(/* leaving= */ false);
-            case "rejoin" -> rejoin(host);
+            case "rejoin" -> rejoin(host, dice.random().nextBoolean());
             default -> world.manager.electLeader();
         }
         world.time.after(seconds, () -> reconnect(host));
     }
 
-    void rejoin(Host host) {
+    void rejoin(Host host, boolean removesOldNode) {
         host.stopDaemon(/* leaving= */ true);
         host.working().forEach(container -> container.end(0));
+        String oldId = host.nodeId;
         world.manager.join(host);
+        if (removesOldNode) {
+            world.run("node rm --force " + oldId);
+        }
     }
 
     void endAll() {

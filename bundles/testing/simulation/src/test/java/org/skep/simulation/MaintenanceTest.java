@@ -203,7 +203,7 @@ class MaintenanceTest {
     void dataIsFoundOnHostThatHasJoinedAgain() {
         createOnFirstHost("db", VOLUME);
 
-        new Faults(world).rejoin(first);
+        new Faults(world).rejoin(first, /* removesOldNode= */ false);
         world.time.advance(20);
 
         assertThat(hostsOf("db")).containsExactly("host1");

@@ -1,11 +1,8 @@
 package org.skep.simulation;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -14,11 +11,15 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.ContainerObserver;
-import org.skep.simulation.host.HostRequests;
+import org.skep.simulation.host.Data;
+import org.skep.simulation.host.DataObserver;
 import org.skep.store.Changes;
 
 /** Records the events on the hosts, and checks the rules that hold at every moment. */
-final class Observations implements ContainerObserver {
+final class Observations implements ContainerObserver, DataObserver {
+    final Set<String> failedSlots = new HashSet<>();
+    final Set<String> crashedSlots = new HashSet<>();
+    Runnable afterStop = () -> {};
 
     final Set<String> everWorked = new TreeSet<>();
 
@@ -31,8 +32,8 @@ final class Observations implements ContainerObserver {
     private final World world;
     private final Set<String> finishedTasks = new HashSet<>();
 
-    /** For each slot that has a volume, the ID of the task that wrote last. */
-    private final Map<String, String> lastWrites = new HashMap<>();
+    /** For each volume, the newest data, and the data that was restored since. */
+    private final Map<String, Set<List<String>>> newest = new HashMap<>();
 
     Observations(World world) {
         this.world = world;
@@ -48,29 +49,45 @@ final class Observations implements ContainerObserver {
         world.log("    starts: " + container);
         if (!container.isFinite()) {
             everWorked.add(container.service());
-            container
-                    .task
-                    .container()
-                    .mounts()
-                    .forEach(mount -> write(container, Path.of(mount.source(), HostRequests.DATA_FILE)));
-        }
-    }
-
-    private void write(Container container, Path file) {
-        try {
-            String last = lastWrites.put(container.slot(), container.task.id());
-            world.require(
-                    last == null || Files.exists(file) && Files.readString(file).equals(last),
-                    "a task starts on the newest data",
-                    container);
-            Files.writeString(file, container.task.id());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
     @Override
+    public void mounted(Container container, String volume, Data data) {
+        if (!container.isFinite()) {
+            Data written = data.with(container.task.id());
+            Set<List<String>> expected = newest.put(volume, new HashSet<>(Set.of(written.writes())));
+            world.require(
+                    expected == null || expected.contains(data.writes()),
+                    "a task starts on the newest data",
+                    container);
+            container.host.volumes.write(volume, written);
+        }
+    }
+
+    @Override
+    public void restored(String volume, Data data) {
+        newest.getOrDefault(volume, new HashSet<>()).add(data.writes());
+    }
+
+    @Override
+    public void crashed(Container container) {
+        crashedSlots.add(container.slot());
+        recordFailure(container);
+    }
+
+    @Override
     public void failedToStart(Container container) {
+        failedSlots.add(container.slot());
+        recordFailure(container);
+    }
+
+    @Override
+    public void hung(Container container) {
+        recordFailure(container);
+    }
+
+    private void recordFailure(Container container) {
         if (failing.add(container.service())) {
             world.log("    fails: " + container);
         }
@@ -84,6 +101,7 @@ final class Observations implements ContainerObserver {
     @Override
     public void stopped(Container container) {
         world.log("    stops: " + container);
+        afterStop.run();
         if (!container.isFinite() && world.working(container.service()).isEmpty()) {
             interrupted.add(container.service());
         }

@@ -45,10 +45,12 @@ final class Operation {
                                 && (world.node(host).getAvailability() != NodeSpec.Availability.DRAIN
                                         || host.working().isEmpty()))
                 && world.hosts.stream().flatMap(host -> host.working().stream()).noneMatch(Container::isFinite)
-                && world.services().stream()
-                        .map(service -> service.getUpdateStatus().getState())
-                        .noneMatch(state -> state == UpdateStatus.UpdateState.UPDATING
-                                || state == UpdateStatus.UpdateState.ROLLBACK_STARTED);
+                && world.services().stream().noneMatch(Operation::isUpdating);
+    }
+
+    static boolean isUpdating(Service service) {
+        UpdateStatus.UpdateState state = service.getUpdateStatus().getState();
+        return state == UpdateStatus.UpdateState.UPDATING || state == UpdateStatus.UpdateState.ROLLBACK_STARTED;
     }
 
     private void require(boolean holds, String rule, Object subject) {
@@ -85,14 +87,19 @@ final class Operation {
     }
 
     /** A volume has the name of its service. */
-    void move(String service, Host host) {
-        boolean succeeded =
-                world.run("volume move " + service + " --to " + host.nodeId).succeeded();
+    void move(String service, Host host, String command) {
+        boolean succeeded = world.run("volume " + command + " " + host.nodeId + " " + service)
+                .succeeded();
         checkLosses();
         require(
                 !succeeded || world.working(service).stream().allMatch(container -> container.host.equals(host)),
                 "a task follows its volume",
                 service);
+    }
+
+    void restart(Runnable command) {
+        command.run();
+        checkLosses();
     }
 
     void rebalance() {
@@ -119,12 +126,12 @@ final class Operation {
                                 && host.failingServices.isEmpty()
                                 && world.node(host).getAvailability() != NodeSpec.Availability.PAUSE);
         require(
-                !canWork || !isUpdating(service, image) || runsOnly(service, image),
+                !canWork || !changesOnlyImage(service, image) || runsOnly(service, image),
                 "an earlier shortage does not block an update",
                 world.working(service));
     }
 
-    private boolean isUpdating(String name, String image) {
+    private boolean changesOnlyImage(String name, String image) {
         Service service = world.view().services().named(name).orElseThrow();
         ServiceSpec.Builder previous = service.getPreviousSpec().toBuilder();
         previous.getTaskBuilder().getContainerBuilder().setImage(image);

@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.skep.control.Stacks;
 import org.skep.control.access.Principal;
 import org.skep.protocol.Names;
 import org.skep.protocol.NodeSpec;
@@ -14,15 +14,12 @@ import org.skep.protocol.Service;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
 
-/** One generated run. A step is only a seed, so any step can be left out when a failure is shrunk. */
+/** One generated run with a generated stack. */
 final class RandomRun {
 
-    private static final int STEPS = 8;
+    static final Seeds SEEDS = new Seeds(8, RandomRun::run);
     private static final List<String> ACTIONS =
-            List.of("drain", "reboot", "update", "deploy", "move", "rebalance", "other command", "fault");
-
-    /** @param covered the Control methods and the Compose keys that the run has used */
-    record Report(List<String> violations, List<String> log, Set<String> covered) {}
+            List.of("drain", "reboot", "update", "deploy", "volume", "restart", "rebalance", "other command", "fault");
 
     private final long seed;
     private final World world;
@@ -35,13 +32,9 @@ final class RandomRun {
         faults = new Faults(world);
     }
 
-    static List<Long> steps(long seed) {
-        return new SplittableRandom(~seed).longs(STEPS).boxed().toList();
-    }
-
-    static Report run(long seed, List<Long> steps) throws IOException {
+    private static Seeds.Report run(long seed, List<Long> steps) throws IOException {
         Dice dice = new Dice(seed, seed);
-        try (World world = new World(seed, dice.between(2, 4))) {
+        try (World world = new World(seed, dice.pick(List.of(2, 2, 3, 3, 3, 4, 6)))) {
             RandomRun run = new RandomRun(seed, world);
             run.begin(dice);
             steps.stream().takeWhile(step -> world.violations.isEmpty()).forEachOrdered(run::step);
@@ -50,27 +43,19 @@ final class RandomRun {
             }
             Set<String> covered = new TreeSet<>(world.clients.calledMethods);
             covered.addAll(run.file.usedKeys);
-            return new Report(world.violations, world.log, covered);
-        } catch (RuntimeException e) {
-            throw new AssertionError("seed " + seed, e);
+            covered.addAll(world.manager.components);
+            return new Seeds.Report(world.violations, world.log, covered);
         }
-    }
-
-    /** Returns the report of a run that violates the same rule, and from which no step can be left out. */
-    static Report shrink(long seed, List<Long> steps, Report failure) throws IOException {
-        for (Long step : steps) {
-            List<Long> fewer =
-                    steps.stream().filter(other -> !other.equals(step)).toList();
-            Report report = run(seed, fewer);
-            if (report.violations().contains(failure.violations().get(0))) {
-                return shrink(seed, fewer, report);
-            }
-        }
-        return failure;
     }
 
     private void begin(Dice dice) {
+        if (dice.isEnabled("slow starts")) {
+            world.hosts.forEach(host -> host.maxStartSeconds = 2);
+        }
         world.run("swarm update --task-history-limit " + dice.oneOf("0", "1", "5"));
+        for (String kind : List.of("secret", "config")) {
+            world.run(Clients.ADMIN, kind + " create -l " + Stacks.LABEL + "=app app_" + kind + " -", "first");
+        }
         List.of("a", "b", "c", "d").subList(0, dice.between(1, 4)).forEach(name -> file.addService(name, dice));
         world.require(deploy(Clients.ADMIN), "the generated file is valid", "stack app");
         world.time.advance(dice.pick(List.of(5, 70, 70)));
@@ -91,7 +76,9 @@ final class RandomRun {
         String action = dice.pick(ACTIONS.stream()
                 .filter(name -> name.equals(ACTIONS.get((int) (seed % ACTIONS.size()))) || dice.isEnabled(name))
                 .toList());
-        if (!world.services().isEmpty()) {
+        if (world.services().isEmpty()) {
+            deploy(Clients.ADMIN);
+        } else {
             act(action, dice, new Operation(world, !disturbed));
         }
         world.time.advance(40);
@@ -126,15 +113,39 @@ final class RandomRun {
                 file.changeService(dice.pick(file.names()), tag, dice);
                 operation.deploy(() -> deploy(user));
             }
-            case "move" ->
+            case "restart" -> operation.restart(() -> restart(user, service, dice));
+            case "volume" ->
                 world.view().volumes().all().stream()
                         .map(Names::of)
                         .sorted()
                         .findFirst()
-                        .ifPresent(volume -> operation.move(volume, host));
+                        .ifPresent(volume -> changeVolume(operation, volume, host, dice));
             case "rebalance" -> operation.rebalance();
             case "other command" -> world.run(otherCommand(service, host, dice));
             default -> faults.strike(dice);
+        }
+    }
+
+    private void changeVolume(Operation operation, String volume, Host host, Dice dice) {
+        String backup = "volume backup --target offsite " + volume + " --mode ";
+        switch (dice.between(0, 5)) {
+            case 0 -> operation.restart(() -> world.run(backup + "stop"));
+            case 1, 2 -> {
+                world.run(backup + "live");
+                operation.move(volume, host, "restore -f --overwrite --target offsite --to");
+            }
+            default -> operation.move(volume, host, "move --to");
+        }
+    }
+
+    private void restart(Principal user, Service service, Dice dice) {
+        String kind = dice.oneOf("secret", "config", "service");
+        if (kind.equals("service")) {
+            world.log(user.user() + "> docker service update --force " + Names.of(service));
+            world.clients.dockerUpdate(user, service, spec -> spec.getTaskBuilder()
+                    .setForceUpdate(spec.getTask().getForceUpdate() + 1));
+        } else {
+            world.run(user, kind + " update -d app_" + kind + " -", "content " + dice.between(1, 99));
         }
     }
 
@@ -144,7 +155,9 @@ final class RandomRun {
                 return world.run(
                         user, "service update --no-resolve-image --image " + image + " " + Names.of(service), "");
             }
-            Clients.Result result = world.clients.dockerUpdate(user, service, image);
+            Clients.Result result = world.clients.dockerUpdate(user, service, spec -> spec.getTaskBuilder()
+                    .getContainerBuilder()
+                    .setImage(image));
             world.log(user.user() + "> docker service update --image " + image + " " + Names.of(service) + ": "
                     + result.output().strip());
             return result;
@@ -158,6 +171,7 @@ final class RandomRun {
                 "service scale -d " + name + "=" + (hasVolume ? 1 : dice.between(1, 4)),
                 "service create -d --no-resolve-image --name extra --replicas 2 extra:good",
                 "service rm extra",
+                "stack rm app",
                 "service rollback -d " + name,
                 "service promote -d " + name,
                 "service run " + name,

@@ -6,9 +6,11 @@ import com.google.protobuf.Descriptors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -19,48 +21,44 @@ import org.skep.protocol.leader.Leader;
 class RandomRunTest {
 
     private static final int DEFAULT_RUNS = 120;
+    private static final Pattern COMPONENT =
+            Pattern.compile("implements .*\\b(Controller|ServiceExtension)\\b|id=skep.leader");
 
-    /** The Control methods and Compose keys that no run generates, as patterns, each with its reason. */
-    private static final Map<String, String> EXCLUDED = Map.of(
-            "(Create|Update|Remove)BackupTarget|SetVolumeBackupPolicy|BackUpVolume|RestoreVolume|(Verify|Cancel)VolumeBackup|"
-                    + "ForgetVolumeSnapshots|RestoreObjects|x-skep.backup.*",
-            "the hosts have no backup repository; see VolumeDataModelTest and ReleaseModelTest",
-            "(Create|Remove|Update|Relabel)(Config|Secret)",
-            "the hosts deliver no files; see ReleaseModelTest",
-            "(Create|Remove)(Network|Volume)|RemoveStack|RemoveNode",
-            "a run keeps its stack and its nodes",
-            "(Create|Update|Remove|Purge)Plugin|SetPluginSettings|CommitPluginTransaction|BeginUpgrade",
-            "there is no OSGi framework",
-            "WriteMigration|LeaveSwarmMode",
-            "there is no engine in swarm mode",
-            "Login|Logout|ChangeUser|GetJoinToken|GetUnlockKey|RotateRoot",
-            "credentials stop no task",
-            "deploy.(labels|endpoint_mode|resources.limits.*|resources.reservations.devices)",
-            "the key does not affect where and when tasks run",
-            "deploy.update_config.max_failure_ratio",
-            "the key permits failures; see UpdateInvariantsTest");
+    /** The Control methods, Compose keys and controllers that no run generates, as patterns, each with its reason. */
+    private static final Map<String, String> EXCLUDED = Map.ofEntries(
+            Map.entry("SetVolumeBackupPolicy|RemoveVolume", "see VolumeDataModelTest"),
+            Map.entry(
+                    "RestoreObjects|ForgetVolumeSnapshots|RemoveSecret|(Restore|ExistingData|StartedServices|Sync)Controller",
+                    "see ReleaseModelTest"),
+            Map.entry("deploy.update_config.max_failure_ratio", "the key permits failures; see UpdateInvariantsTest"),
+            Map.entry(
+                    "(Create|Update|Remove)BackupTarget|(Verify|Cancel)VolumeBackup|(Job|Inspection)Controller|x-skep.backup.(before|verify|exclude|timeout|keep.*ly)",
+                    "the feature requires restic, or a backup that takes time"),
+            Map.entry(
+                    "AcmeController|x-skep.image.*|x-skep.update.(canary-weight|max-error-rate)",
+                    "the feature requires a CA, a registry or traffic"),
+            Map.entry(
+                    "(Create|Update|Remove|Purge)Plugin|SetPluginSettings|CommitPluginTransaction|BeginUpgrade",
+                    "there is no OSGi framework"),
+            Map.entry("WriteMigration|LeaveSwarmMode", "there is no engine in swarm mode"),
+            Map.entry(
+                    "Login|Logout|ChangeUser|GetJoinToken|GetUnlockKey|RotateRoot|Relabel(Config|Secret)|RemoveConfig|(Create|Remove)Network|CreateVolume|Sampler",
+                    "the feature stops no task"),
+            Map.entry(
+                    "deploy.(labels|endpoint_mode|resources.limits.*|resources.reservations.devices)|x-skep.*timezone",
+                    "the key does not affect whether a task may stop"));
 
     @Test
     void operationsKeepServicesWorking() throws IOException {
-        long first = Long.getLong("skep.seed", 1);
+
         int runs = Integer.getInteger("skep.sequences", DEFAULT_RUNS);
-        Set<String> covered = new HashSet<>();
-        for (long seed = first; seed < first + runs; seed++) {
-            RandomRun.Report report = RandomRun.run(seed, RandomRun.steps(seed));
-            if (!report.violations().isEmpty()) {
-                throw new AssertionError("seed " + seed + ":\n"
-                        + String.join(
-                                "\n",
-                                RandomRun.shrink(seed, RandomRun.steps(seed), report)
-                                        .log()));
-            }
-            covered.addAll(report.covered());
-        }
+        Set<String> covered = RandomRun.SEEDS.check(runs);
         // A few runs, as for the reproduction of a failure, cannot use every feature.
         if (runs >= DEFAULT_RUNS) {
-            assertThat(Stream.concat(changingMethods(), composeKeys()))
+            assertThat(Stream.of(changingMethods(), composeKeys(), pluginKeys(), components())
+                            .flatMap(names -> names))
                     .as("the features that must be generated or excluded")
-                    .contains("UpdateService", "deploy.replicas")
+                    .contains("UpdateService", "deploy.replicas", "x-skep.routes", "RouteController", "MoveController")
                     .allMatch(feature -> EXCLUDED.keySet().stream().anyMatch(feature::matches)
                             || covered.stream()
                                     .anyMatch(used ->
@@ -70,15 +68,41 @@ class RandomRunTest {
 
     @Test
     void seedReproducesRun() throws IOException {
-        assertThat(RandomRun.run(8, RandomRun.steps(8)).log())
+        assertThat(RandomRun.SEEDS.run(8).log())
                 .isNotEmpty()
-                .isEqualTo(RandomRun.run(8, RandomRun.steps(8)).log());
+                .isEqualTo(RandomRun.SEEDS.run(8).log());
     }
 
     private static Stream<String> changingMethods() {
         return MoveVolumeRequest.getDescriptor().getFile().findServiceByName("Control").getMethods().stream()
                 .filter(method -> method.getOptions().hasExtension(Leader.change))
                 .map(Descriptors.MethodDescriptor::getName);
+    }
+
+    private static Stream<String> pluginKeys() throws IOException {
+        try (World world = new World(1, 1)) {
+            return world.manager.extensions.all().stream().map(option -> "x-skep." + option.composeKey());
+        }
+    }
+
+    /** Reads the sources, because the bundle of a new feature is not on the class path. */
+    private static Stream<String> components() throws IOException {
+        List<String> names = new ArrayList<>();
+        Matcher modules = Pattern.compile("<module>((?!examples|bundles/testing).*)</module>")
+                .matcher(Files.readString(Path.of("../../../pom.xml")));
+        for (Path sources : modules.results()
+                .map(module -> Path.of("../../..", module.group(1), "src/main/java"))
+                .filter(Files::isDirectory)
+                .toList()) {
+            try (Stream<Path> files = Files.walk(sources)) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    if (COMPONENT.matcher(Files.readString(file)).find()) {
+                        names.add(file.getFileName().toString().replace(".java", ""));
+                    }
+                }
+            }
+        }
+        return names.stream();
     }
 
     /** The reference is generated from the keys that the parser knows. */

@@ -1,6 +1,7 @@
 package org.skep.simulation;
 
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.skep.protocol.Names;
 import org.skep.protocol.NodeSpec;
@@ -15,8 +16,15 @@ record Recovery(World world) {
     /** Longer than the longest delay of a restart. */
     private static final int MAX_SECONDS = 420;
 
+    private static final int RECONNECT_SECONDS = 45;
+    private static final Pattern COMMAND = Pattern.compile("run \"([^\"]+)\"");
+
     void check() {
         new Faults(world).endAll();
+        if (world.services().stream().flatMap(this::advice).findAny().isPresent()) {
+            world.time.advance(RECONNECT_SECONDS);
+            world.services().forEach(this::followAdvice);
+        }
         world.hosts.stream()
                 .filter(host -> world.node(host).getAvailability() != NodeSpec.Availability.ACTIVE)
                 .forEach(host -> world.run("node update --availability active " + host.nodeId));
@@ -32,6 +40,33 @@ record Recovery(World world) {
                                 + activeTasks(service)
                                         .map(task -> task.getStatus().getErr())
                                         .toList()));
+    }
+
+    /** Returns the commands that the service's pending tasks name, the safest first. */
+    private Stream<String> advice(Service service) {
+        return activeTasks(service)
+                .flatMap(task -> COMMAND.matcher(task.getStatus().getErr()).results())
+                .map(match -> match.group(1));
+    }
+
+    private void followAdvice(Service service) {
+        advice(service).findFirst().ifPresent(command -> {
+            boolean hasData = world.observed.everWorked.contains(Names.of(service));
+            world.require(
+                    !hasData || !command.matches("volume (restore|snapshots).*|.*--start-empty"),
+                    "the first advice keeps existing data",
+                    command);
+            boolean accepted = world.hosts.stream()
+                    .map(host -> command.replace("NODE", host.nodeId))
+                    .distinct()
+                    .anyMatch(line -> world.run(line).succeeded());
+            world.time.advance(20);
+            // No node may be suitable for a command that lets the user choose the node.
+            world.require(
+                    command.contains("NODE") || accepted && advice(service).noneMatch(command::equals),
+                    "the named command works",
+                    command);
+        });
     }
 
     private List<Service> findMissing() {

@@ -26,7 +26,7 @@ final class StackFile {
             keys.put(
                     "depends_on." + other + ".condition",
                     services.get(other).containsKey("command")
-                                    && !services.get(other).containsKey("x-skep.schedule.cron")
+                                    && services.get(other).keySet().stream().noneMatch(key -> key.startsWith("x-skep"))
                             ? "service_completed_successfully"
                             : "service_started");
         }
@@ -45,6 +45,10 @@ final class StackFile {
             keys.put("deploy.restart_policy.max_attempts", dice.oneOf("1", "2", "5"));
             keys.put("deploy.restart_policy.delay", dice.oneOf("200ms", "2s"));
             keys.put("deploy.restart_policy.window", dice.oneOf("0s", "1h"));
+        }
+        if (dice.uses("files")) {
+            keys.put("secrets", "[app_secret]");
+            keys.put("configs", "[app_config]");
         }
         addPlacement(keys, dice);
         services.put(name, keys);
@@ -65,6 +69,11 @@ final class StackFile {
         keys.put("deploy.mode", dice.oneOf("replicated-job", "global-job"));
         if (dice.uses("schedules")) {
             keys.put("x-skep.schedule.cron", "'*/2 * * * *'");
+            keys.put("x-skep.schedule.overlap", dice.oneOf("forbid", "allow", "replace"));
+            keys.put("x-skep.schedule.timeout", dice.oneOf("10s", "1h"));
+            keys.put("x-skep.schedule.suspend", dice.oneOf("false", "false", "true"));
+        } else if (dice.uses("jobs on demand")) {
+            keys.put("x-skep.on-demand", "true");
         }
     }
 
@@ -72,7 +81,13 @@ final class StackFile {
         if (dice.uses("volumes")) {
             keys.put("volumes", "['" + name + ":/data']");
             volumes.put(name + ".x-skep.relocate", dice.oneOf("copy", "copy", "wait"));
-            usedKeys.add("x-skep.relocate");
+            if (dice.uses("scheduled backups")) {
+                volumes.put(name + ".x-skep.backup.target", "offsite");
+                volumes.put(name + ".x-skep.backup.schedule", "'*/2 * * * *'");
+                volumes.put(name + ".x-skep.backup.keep.last", "2");
+                volumes.put(name + ".x-skep.backup.mode", "live");
+            }
+            volumes.keySet().forEach(key -> usedKeys.add(key.substring(key.indexOf('.') + 1)));
             return;
         }
         keys.put("deploy.replicas", dice.oneOf("1", "2", "3", "5"));
@@ -87,6 +102,9 @@ final class StackFile {
         }
         if (dice.uses("canaries")) {
             keys.put("x-skep.update.canary", "1");
+            if (dice.uses("automatic promotions")) {
+                keys.put("x-skep.update.auto-promote", "10s");
+            }
         }
     }
 
@@ -136,7 +154,8 @@ final class StackFile {
             usedKeys.addAll(keys.keySet());
             text.append("  ").append(name).append(": ").append(mapping(keys)).append('\n');
         });
-        return text + "volumes: " + mapping(volumes);
+        return text + "volumes: " + mapping(volumes)
+                + "\nsecrets: {app_secret: {external: true}}\nconfigs: {app_config: {external: true}}";
     }
 
     private static String mapping(Map<String, String> keys) {

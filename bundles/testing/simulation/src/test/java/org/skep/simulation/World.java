@@ -1,6 +1,7 @@
 package org.skep.simulation;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.skep.api.file.DirectoryTree;
 import org.skep.control.access.Principal;
 import org.skep.protocol.Names;
@@ -16,10 +18,13 @@ import org.skep.protocol.NodeSpec;
 import org.skep.protocol.Service;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;
+import org.skep.simulation.host.HostRequests;
 import org.skep.simulation.manager.Clients;
+import org.skep.simulation.manager.InitialState;
 import org.skep.simulation.manager.SimulatedManager;
 import org.skep.simulation.time.SimulatedTime;
 import org.skep.store.Kind;
+import org.skep.store.Transaction;
 import org.skep.store.View;
 
 /** A swarm of simulated hosts, and the record of one run. */
@@ -27,8 +32,9 @@ final class World implements AutoCloseable {
 
     final SimulatedTime time;
     final List<Host> hosts = new ArrayList<>();
-    final SimulatedManager manager;
-    final Clients clients;
+    final HostRequests requests = new HostRequests(hosts);
+    SimulatedManager manager;
+    Clients clients;
     final Observations observed = new Observations(this);
     final List<String> log = new ArrayList<>();
     final List<String> violations = new ArrayList<>();
@@ -43,11 +49,26 @@ final class World implements AutoCloseable {
         for (int number = 1; number <= hostCount; number++) {
             hosts.add(new Host("host" + number, number % 2 * 2, directory, time, observed));
         }
-        manager = new SimulatedManager(time, hosts);
-        clients = new Clients(manager, time);
-        manager.store.watch(Set.of(Kind.TASK), observed::checkCompletedTasks);
+        hosts.forEach(host -> host.dataObserver = observed);
+        startManager(InitialState::create);
         hosts.forEach(manager::join);
         time.advance(3);
+    }
+
+    private void startManager(Consumer<Transaction> state) {
+        manager = new SimulatedManager(time, hosts, requests, state);
+        manager.store.watch(Set.of(Kind.TASK), observed::checkCompletedTasks);
+        try {
+            clients = new Clients(manager, time);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void replaceManager(Consumer<Transaction> state) {
+        clients.close();
+        manager.close();
+        startManager(state);
     }
 
     void log(String line) {

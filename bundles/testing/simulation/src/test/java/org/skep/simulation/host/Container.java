@@ -1,6 +1,8 @@
 package org.skep.simulation.host;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.skep.api.SkepException;
@@ -8,6 +10,7 @@ import org.skep.api.runtime.LogFollower;
 import org.skep.api.runtime.LogOptions;
 import org.skep.api.runtime.LogSink;
 import org.skep.api.runtime.RuntimeDriver;
+import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
@@ -26,6 +29,7 @@ public final class Container implements TaskController {
 
     private final CompletableFuture<TaskExit> exit = new CompletableFuture<>();
     private boolean started;
+    private Optional<Instant> healthyAt = Optional.empty();
 
     Container(TaskDescription task, Host host) {
         this.task = task;
@@ -53,6 +57,26 @@ public final class Container implements TaskController {
         return task.name().substring(0, task.name().lastIndexOf('.'));
     }
 
+    public List<String> volumes() {
+        return task.container().mounts().stream()
+                .flatMap(mount -> mount.volume().stream())
+                .map(RuntimeVolume::name)
+                .toList();
+    }
+
+    private boolean behaves(String tag) {
+        return image().contains(":" + tag)
+                || image().contains(":mixed")
+                        && List.of("good", "crash", "good", "brief", "hang")
+                                .get(pick(5))
+                                .equals(tag);
+    }
+
+    /** The seed determines the task's ID. */
+    private int pick(int choices) {
+        return Math.floorMod(task.id().hashCode(), choices);
+    }
+
     public void end(int code) {
         exit.complete(new TaskExit(code, ""));
     }
@@ -60,6 +84,7 @@ public final class Container implements TaskController {
     @Override
     public void prepare() {
         host.engine.pullIfMissing(image(), "");
+        volumes().forEach(host.volumes::open);
     }
 
     @Override
@@ -67,17 +92,28 @@ public final class Container implements TaskController {
         if (started || exit.isDone()) {
             return;
         }
-        if (image().contains(":hang")) {
-            host.observer.failedToStart(this);
+        healthyAt = healthyAt.or(() -> Optional.of(host.time.now().plusSeconds(pick(host.maxStartSeconds + 1))));
+        if (host.time.now().isBefore(healthyAt.orElseThrow())) {
+            throw SkepException.state(RuntimeDriver.UNAVAILABLE, "the program is starting", "");
+        }
+        if (behaves("hang")) {
+            host.observer.hung(this);
             throw SkepException.state(RuntimeDriver.UNAVAILABLE, "the program is not healthy yet", "");
         }
-        if (image().contains(":crash") || host.failingServices.contains(service())) {
+        if (behaves("crash") || host.failingServices.contains(service())) {
             host.observer.failedToStart(this);
             end(1);
             return;
         }
         started = true;
         host.observer.started(this);
+        volumes().forEach(volume -> host.dataObserver.mounted(this, volume, host.volumes.open(volume)));
+        if (behaves("brief")) {
+            host.time.after(1, () -> {
+                host.observer.crashed(this);
+                end(1);
+            });
+        }
         if (isFinite()) {
             host.time.after(WORK_SECONDS, () -> {
                 if (isWorking()) {

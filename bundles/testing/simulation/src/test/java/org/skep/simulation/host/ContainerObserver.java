@@ -5,8 +5,14 @@ public interface ContainerObserver {
 
     void started(Container container);
 
-    /** The program crashed or hung, which Skep could not predict. */
+    /** The program exited before it worked. */
     void failedToStart(Container container);
+
+    /** The program never begins to work. */
+    void hung(Container container);
+
+    /** The program worked only for a moment. */
+    void crashed(Container container);
 
     /** A finite program has done its work. */
     void finished(Container container);

@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.skep.agent.TaskAgent;
 import org.skep.agent.support.DriverRegistry;
+import org.skep.agent.volume.MarkerFile;
+import org.skep.agent.volume.NodeVolumes;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
 import org.skep.protocol.FeatureLevel;
@@ -24,10 +26,13 @@ public final class Host {
     static final long MEMORY_BYTES = 4L << 30;
 
     public final String name;
+    public final SimulatedVolumes volumes;
     public final Set<String> failingServices = new HashSet<>();
     public boolean reachesRegistry = true;
     public String nodeId = "";
     public int boots;
+    public int maxStartSeconds;
+    public DataObserver dataObserver;
     public boolean losesNetworkAtBoot;
     public boolean networkBroken;
 
@@ -56,6 +61,7 @@ public final class Host {
                 Optional.of("unix:///simulated"),
                 Map.of(),
                 NodeConfig.LogLevel.INFO);
+        volumes = new SimulatedVolumes(this, directory.resolve(name + "-engine"));
         drivers = new DriverRegistry(config);
         drivers.setRuntime(engine);
         drivers.addNetworkDriver(new SimulatedOverlay(), SimulatedOverlay.PROPERTIES);
@@ -64,6 +70,10 @@ public final class Host {
 
     public List<Container> working() {
         return engine.containers.values().stream().filter(Container::isWorking).toList();
+    }
+
+    MarkerFile marker(String volume) throws InterruptedException {
+        return new MarkerFile(new NodeVolumes(drivers).directory(volume));
     }
 
     public boolean isConnected() {

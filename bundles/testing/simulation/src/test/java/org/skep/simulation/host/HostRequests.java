@@ -1,16 +1,12 @@
 package org.skep.simulation.host;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.skep.agent.request.VolumeReporter;
 import org.skep.agent.task.TaskAttachments;
-import org.skep.agent.volume.MarkerFile;
-import org.skep.agent.volume.NodeVolumes;
 import org.skep.api.SkepException;
 import org.skep.api.volume.VolumeDescription;
 import org.skep.control.server.NodeCall;
@@ -22,13 +18,13 @@ import org.skep.protocol.session.MessageSink;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.VolumeTransfer;
 
-/** Answers the leader's requests to hosts at once. A volume holds one file, which replaces the copy with rsync. */
+/** Answers the leader's requests to hosts at once. Data moves in memory, without rsync. */
 public final class HostRequests implements NodeRequestBroker {
 
-    public static final String DATA_FILE = "data";
+    public final BackupRepository repository = new BackupRepository();
 
     private final List<Host> hosts;
-    private final Map<String, Optional<String>> sent = new HashMap<>();
+    private final Map<String, Data> sent = new HashMap<>();
 
     public HostRequests(List<Host> hosts) {
         this.hosts = hosts;
@@ -46,11 +42,18 @@ public final class HostRequests implements NodeRequestBroker {
             Host host = findConnected(nodeId)
                     .orElseThrow(() ->
                             SkepException.state(NodeCall.UNREACHABLE, "node " + nodeId + " is not connected", ""));
-            responses.take(respond(host, request, responses).build());
-            responses.end();
+            if (host.dataObserver.responds(host)) {
+                FromNode response = respond(host, request, responses).build();
+                if (host.dataObserver.responds(host)) {
+                    responses.take(response);
+                    responses.end();
+                }
+            }
         } catch (SkepException e) {
             responses.fail(e);
-        } catch (IOException | InterruptedException e) {
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException e) {
             throw new AssertionError(e);
         }
         return new Inbox<>();
@@ -59,6 +62,7 @@ public final class HostRequests implements NodeRequestBroker {
     private FromNode.Builder respond(Host host, ReachRequest request, MessageSink<FromNode> responses)
             throws IOException, InterruptedException {
         TaskAttachments attachments = host.agent.orElseThrow().attachments;
+        host.time.bootId = host.bootId();
         FromNode.Builder response = FromNode.newBuilder();
         switch (request.getWhatCase()) {
             case IMAGE_PULL ->
@@ -74,9 +78,10 @@ public final class HostRequests implements NodeRequestBroker {
                         .addAllTaskIds(attachments.deleteVolumeIfUnused(
                                 "local",
                                 new VolumeDescription(request.getVolume().getName(), Map.of()),
-                                false));
+                                request.getVolume().getExternal()));
+            case VOLUME_BACKUP -> response.setVolumeBackup(repository.perform(host, request.getVolumeBackup()));
             case VOLUME_TRANSFER -> {
-                transfer(attachments.volumes(), request.getVolumeTransfer(), responses);
+                transfer(host, request.getVolumeTransfer(), responses);
                 response.getVolumeTransferBuilder().setDone(true);
             }
             default -> throw new AssertionError("unexpected request " + request);
@@ -93,21 +98,28 @@ public final class HostRequests implements NodeRequestBroker {
         }
     }
 
-    private void transfer(NodeVolumes volumes, VolumeTransfer request, MessageSink<FromNode> responses)
+    private void transfer(Host host, VolumeTransfer request, MessageSink<FromNode> responses)
             throws IOException, InterruptedException {
         String name = request.getName();
+        TaskAttachments attachments = host.agent.orElseThrow().attachments;
+        if (request.getStep() != VolumeTransfer.Step.SEND || request.getLast()) {
+            attachments.whileUnused(name, () -> name);
+        }
         if (request.getStep() == VolumeTransfer.Step.SEND) {
-            Path file = volumes.directory(name).resolve(DATA_FILE);
-            sent.put(name, Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty());
+            attachments.volumes().directory(name);
+            sent.put(name, host.volumes.open(name));
             FromNode.Builder started = FromNode.newBuilder();
             started.getVolumeTransferBuilder().getStartedAtBuilder();
             responses.take(started.build());
+        } else if (!host.volumes.open(name).writes().isEmpty() && !request.getOverwrite()) {
+            throw SkepException.state("VOLUME_FAILED", "the volume has data", "");
         } else if (request.getStep() == VolumeTransfer.Step.INSTALL) {
-            Path directory = volumes.create(name);
-            if (sent.get(name).isPresent()) {
-                Files.writeString(directory.resolve(DATA_FILE), sent.get(name).get());
-            }
-            new MarkerFile(directory).write(request.getMarker());
+            host.volumes.write(name, sent.get(name));
+            host.marker(name)
+                    .write(request.getMarker().toBuilder().clearOutdatedAt().build());
+        } else if (request.getFirst()) {
+            host.volumes.write(name, Data.empty());
+            host.marker(name).clear();
         }
     }
 }

@@ -3,11 +3,13 @@ package org.skep.simulation.host;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.RuntimeInfo;
+import org.skep.api.runtime.RuntimeVolumes;
 import org.skep.api.runtime.TaskController;
 import org.skep.api.runtime.TaskDescription;
 
@@ -42,6 +44,11 @@ final class SimulatedEngine implements RuntimeDriver, NodeRuntime {
                 .filter(container -> !taskIds.contains(container.task.id()))
                 .forEach(Container::stop);
         containers.keySet().retainAll(taskIds);
+    }
+
+    @Override
+    public Optional<RuntimeVolumes> volumes() {
+        return Optional.of(host.volumes);
     }
 
     @Override

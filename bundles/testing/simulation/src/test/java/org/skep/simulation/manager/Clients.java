@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Role;
@@ -41,27 +43,37 @@ import org.skep.docker.api.testing.RecordingExchange;
 import org.skep.docker.json.ServiceTree;
 import org.skep.jobs.ServiceRun;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.reboot.NodeReboot;
 import org.skep.releases.ServicePromote;
 import org.skep.shell.commands.completion.StrategyNames;
+import org.skep.shell.commands.config.ConfigCreate;
+import org.skep.shell.commands.config.ConfigUpdate;
 import org.skep.shell.commands.node.NodeDrain;
 import org.skep.shell.commands.node.NodeRm;
 import org.skep.shell.commands.node.NodeUpdate;
+import org.skep.shell.commands.secret.SecretCreate;
+import org.skep.shell.commands.secret.SecretUpdate;
 import org.skep.shell.commands.service.ServiceCreate;
 import org.skep.shell.commands.service.ServiceRm;
 import org.skep.shell.commands.service.ServiceRollback;
 import org.skep.shell.commands.service.ServiceScale;
 import org.skep.shell.commands.service.ServiceUpdate;
 import org.skep.shell.commands.stack.StackDeploy;
+import org.skep.shell.commands.stack.StackRm;
 import org.skep.shell.commands.stack.StackRollback;
 import org.skep.shell.commands.swarm.SwarmRebalance;
 import org.skep.shell.commands.swarm.SwarmUpdate;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeSession;
+import org.skep.shell.commands.volume.VolumeRm;
 import org.skep.shell.commands.volume.VolumeUpdate;
 import org.skep.simulation.time.SimulatedTime;
+import org.skep.volumes.command.VolumeBackup;
+import org.skep.volumes.command.VolumeCancel;
 import org.skep.volumes.command.VolumeMoveCommand;
+import org.skep.volumes.command.VolumeRestore;
 
 /** Runs the real shell commands and the real endpoints of Docker's API against a {@link SimulatedManager}. */
 public final class Clients implements AutoCloseable {
@@ -69,6 +81,7 @@ public final class Clients implements AutoCloseable {
     public static final Principal ADMIN = new Principal("ann", () -> Role.ADMIN);
     public static final Principal LIMITED = new Principal("ci", () -> Role.OPERATOR);
 
+    private static final Pattern WORD = Pattern.compile("'[^']*'|\\S+");
     /** The user presses Ctrl-C after this time. */
     private static final Duration MAX_WAIT = Duration.ofMinutes(6);
 
@@ -114,8 +127,12 @@ public final class Clients implements AutoCloseable {
 
     /** @param composeFile the standard input */
     public Result shell(Principal user, String line, String composeFile) {
-        String[] words = line.split(" ");
+        String[] words = WORD.matcher(line)
+                .results()
+                .map(word -> word.group().replace("'", ""))
+                .toArray(String[]::new);
         FakeSession session = new FakeSession()
+                .file("-", composeFile)
                 .as(user.role().get())
                 .input(new ByteArrayInputStream(composeFile.getBytes(StandardCharsets.UTF_8)));
         ShellCommand command = command(words[0] + " " + words[1]);
@@ -153,16 +170,25 @@ public final class Clients implements AutoCloseable {
                 new NodeReboot(control, manager.plugin("reboot"), manager.control.store(), manager.queries);
             case "volume move" -> new VolumeMoveCommand(control);
             case "volume update" -> new VolumeUpdate(control);
+            case "volume backup" -> new VolumeBackup(control);
+            case "volume restore" -> new VolumeRestore(control);
+            case "volume cancel" -> new VolumeCancel(control);
+            case "volume rm" -> new VolumeRm(control);
+            case "stack rm" -> new StackRm(control);
+            case "secret create" -> new SecretCreate(control);
+            case "secret update" -> new SecretUpdate(control);
+            case "config create" -> new ConfigCreate(control);
+            case "config update" -> new ConfigUpdate(control);
             case "swarm update" -> new SwarmUpdate(control);
             case "swarm rebalance" -> new SwarmRebalance(control);
             default -> throw new IllegalArgumentException("the simulation has no command " + name);
         };
     }
 
-    /** Changes the image as Docker's client does, which sends the whole specification back. */
-    public Result dockerUpdate(Principal user, Service service, String image) {
+    /** Changes a service as Docker's client does, which sends the whole specification back. */
+    public Result dockerUpdate(Principal user, Service service, Consumer<ServiceSpec.Builder> change) {
         Service.Builder changed = service.toBuilder();
-        changed.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage(image);
+        change.accept(changed.getSpecBuilder());
         String path = "/v1.47/services/" + service.getId() + "/update";
         String body =
                 new String(ApiCall.toJsonLine(ServiceTree.of(changed.build()).get("Spec")), StandardCharsets.UTF_8);

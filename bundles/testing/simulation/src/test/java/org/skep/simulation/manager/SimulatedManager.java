@@ -2,6 +2,7 @@ package org.skep.simulation.manager;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,7 +10,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.osgi.service.component.ComponentConstants;
+import org.skep.alerts.channel.Channels;
+import org.skep.alerts.channel.HttpSender;
+import org.skep.alerts.controller.DeliveryController;
+import org.skep.alerts.controller.EvaluationController;
+import org.skep.alerts.controller.HeartbeatController;
 import org.skep.allocator.Allocator;
 import org.skep.api.node.SwarmMembership;
 import org.skep.api.swarm.Controller;
@@ -18,6 +26,8 @@ import org.skep.api.swarm.ServiceExtension;
 import org.skep.api.swarm.Topic;
 import org.skep.control.plugin.PluginServices;
 import org.skep.control.server.LocalControlFixture;
+import org.skep.control.server.cluster.PluginUpdateController;
+import org.skep.control.server.network.NetworkReaper;
 import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.ServiceExtensions;
 import org.skep.control.server.service.ServiceWriter;
@@ -26,8 +36,18 @@ import org.skep.control.server.volume.VolumeController;
 import org.skep.control.testing.FakeConsensus;
 import org.skep.dispatcher.LeaderDispatcher;
 import org.skep.dispatcher.liveness.HostProbe;
+import org.skep.image.updates.TagController;
+import org.skep.image.updates.TagExtension;
+import org.skep.ingress.PasswordController;
 import org.skep.ingress.RouteController;
 import org.skep.ingress.RouteExtension;
+import org.skep.ingress.certificate.CertificateController;
+import org.skep.ingress.dns.DnsChallenges;
+import org.skep.ingress.dns.DnsCleanupController;
+import org.skep.ingress.release.CanarySplitController;
+import org.skep.ingress.release.ClosedPortCheck;
+import org.skep.ingress.release.ErrorRateCheck;
+import org.skep.ingress.release.ReleaseOptions;
 import org.skep.jobs.ScheduleController;
 import org.skep.jobs.ScheduleExtension;
 import org.skep.orchestrator.Orchestrator;
@@ -38,15 +58,9 @@ import org.skep.plugin.host.PluginCommitter;
 import org.skep.plugin.host.PluginSwarm;
 import org.skep.plugin.host.PluginWatches;
 import org.skep.plugin.host.SwarmContext;
-import org.skep.protocol.Cluster;
-import org.skep.protocol.ClusterDefaults;
-import org.skep.protocol.ClusterSpec;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Ids;
-import org.skep.protocol.IngressNetwork;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
-import org.skep.protocol.access.UserRole;
 import org.skep.reboot.RebootController;
 import org.skep.releases.AutoPromoter;
 import org.skep.releases.CanaryOptions;
@@ -60,6 +74,8 @@ import org.skep.store.Transaction;
 import org.skep.store.testing.ManualLoops;
 import org.skep.store.testing.TestStore;
 import org.skep.testkit.FakeNodeQueries;
+import org.skep.volumes.backup.BackupReconciler;
+import org.skep.volumes.backup.VolumeBackupOperations;
 import org.skep.volumes.move.MoveController;
 import org.skep.volumes.move.VolumeMoveOperations;
 
@@ -67,6 +83,9 @@ import org.skep.volumes.move.VolumeMoveOperations;
 public final class SimulatedManager implements AutoCloseable {
 
     static final SwarmMembership MEMBERSHIP = new SwarmMembership("manager", "cluster");
+
+    /** The names of the loops, controllers and extensions that the leader runs. */
+    public final Set<String> components = new HashSet<>();
 
     public final TestStore store;
     public final ServiceExtensions extensions;
@@ -81,18 +100,19 @@ public final class SimulatedManager implements AutoCloseable {
     private final PluginCommitter committer;
     private final List<Runnable> leaderShutdown = new ArrayList<>();
 
-    public SimulatedManager(SimulatedTime time, List<Host> hosts) {
+    public SimulatedManager(SimulatedTime time, List<Host> hosts, HostRequests requests, Consumer<Transaction> state) {
         this.hosts = hosts;
         loops = time.loops;
         store = new TestStore(loops.clock());
-        store.write(SimulatedManager::createCluster);
-        requests = new HostRequests(hosts);
+        store.write(state);
+        this.requests = requests;
 
         PluginServices<ServiceExtension> plugins = new PluginServices<>(Duration.ofMinutes(1));
         extensions = new ServiceExtensions(plugins);
         control = new LocalControlFixture(
                 MEMBERSHIP, store, new FakeConsensus(MEMBERSHIP.nodeId()), extensions, loops.clock());
         control.methods().bindProvider(new VolumeMoveOperations(control.store()));
+        control.methods().bindProvider(new VolumeBackupOperations(control.store(), loops.clock()));
         control.drivers().bindNetwork(new SimulatedOverlay(), SimulatedOverlay.PROPERTIES);
         control.becomeLeader();
         control.broker(requests);
@@ -103,9 +123,11 @@ public final class SimulatedManager implements AutoCloseable {
                 control.store(),
                 new ServiceWriter(new PlacementStrategyRegistry(), control.drivers(), loops.clock()),
                 (owner, user, service, change) -> {});
-        plugins.add("ingress", new RouteExtension(plugin("ingress"), bindings -> Set.of()));
-        plugins.add("releases", new CanaryOptions());
-        plugins.add("jobs", new ScheduleExtension(plugin("jobs"), new CronSchedules()));
+        extend(plugins, "ingress", new RouteExtension(plugin("ingress"), bindings -> Set.of()));
+        extend(plugins, "ingress", new ReleaseOptions(plugin("ingress")));
+        extend(plugins, "image-updates", new TagExtension(plugin("image-updates")));
+        extend(plugins, "releases", new CanaryOptions());
+        extend(plugins, "jobs", new ScheduleExtension(plugin("jobs"), new CronSchedules()));
 
         HostReboots reboots = new HostReboots(requests);
         queries = new FakeNodeQueries(node -> requests.findConnected(node).map(host -> reboots));
@@ -113,24 +135,9 @@ public final class SimulatedManager implements AutoCloseable {
         electLeader();
     }
 
-    private static void createCluster(Transaction tx) {
-        Cluster.Builder cluster = Cluster.newBuilder()
-                .setId(MEMBERSHIP.clusterId())
-                .setSpec(ClusterDefaults.fill(ClusterSpec.getDefaultInstance()))
-                .setFeatureLevel(FeatureLevel.KNOWN);
-        cluster.getAccessBuilder()
-                .addUsersBuilder()
-                .setId("1")
-                .setName(Clients.ADMIN.user())
-                .setRole(UserRole.USER_ROLE_ADMIN);
-        cluster.getAccessBuilder()
-                .addLimitedUsersBuilder()
-                .setId("2")
-                .setName(Clients.LIMITED.user())
-                .setRole(UserRole.USER_ROLE_OPERATOR)
-                .addStacks("app");
-        tx.create(cluster.build());
-        tx.create(IngressNetwork.create());
+    private void extend(PluginServices<ServiceExtension> plugins, String bundle, ServiceExtension extension) {
+        components.add(extension.getClass().getSimpleName());
+        plugins.add(bundle, extension);
     }
 
     PluginSwarm plugin(String bundle) {
@@ -159,10 +166,28 @@ public final class SimulatedManager implements AutoCloseable {
         start(new VolumeController(store, loops, requests));
         start(new ReleaseReconciler(store, control.stacks(), loops));
         start(new MoveController(store, loops, requests), ComponentConstants.DEACTIVATION_REASON_REFERENCE);
+        start(new BackupReconciler(store, loops, requests), ComponentConstants.DEACTIVATION_REASON_REFERENCE);
+        start(new NetworkReaper(store, loops));
+        start(new PluginUpdateController(store, loops));
         run("reboot", new RebootController(control.store(), queries, List.of(this::diagnose)));
         run("jobs", new ScheduleController(new CronSchedules()));
         run("releases", new AutoPromoter());
-        run("ingress", new RouteController());
+        NodeQueries noProxies = new FakeNodeQueries(node -> Optional.empty());
+        Stream.of(
+                        new RouteController(),
+                        new PasswordController(),
+                        new CertificateController(),
+                        new DnsCleanupController(new DnsChallenges()),
+                        new CanarySplitController(),
+                        new ClosedPortCheck(noProxies, tasks -> Map.of()),
+                        new ErrorRateCheck(noProxies, tasks -> Map.of()))
+                .forEach(controller -> run("ingress", controller));
+        Stream.of(
+                        new EvaluationController(),
+                        new DeliveryController(new Channels()),
+                        new HeartbeatController(new HttpSender()))
+                .forEach(controller -> run("alerts", controller));
+        run("image-updates", new TagController(service -> "sha256:" + "0".repeat(64)));
         hosts.forEach(host -> host.setLeader(Optional.of(dispatcher)));
     }
 
@@ -175,6 +200,7 @@ public final class SimulatedManager implements AutoCloseable {
     }
 
     private <T> T start(T component, Object... closeArguments) {
+        components.add(component.getClass().getSimpleName());
         Lifecycle.call(component, "start");
         leaderShutdown.add(() -> Lifecycle.call(component, "close", closeArguments));
         return component;
@@ -189,6 +215,7 @@ public final class SimulatedManager implements AutoCloseable {
                 loops.open("controller"),
                 loops.open("watchdog"),
                 loops);
+        components.add(controller.getClass().getSimpleName());
         runner.start(store);
         leaderShutdown.add(runner::close);
     }

@@ -2,7 +2,9 @@ package org.skep.simulation.time;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
@@ -27,6 +29,8 @@ public final class SimulatedTime implements AutoCloseable {
     public String bootId = "";
 
     private final Loop timers = loops.open("simulation");
+    final Set<Thread> liveThreads = new HashSet<>();
+    private String threadName = "";
     private BooleanSupplier interrupted = () -> false;
 
     public SimulatedTime(long seed) {
@@ -43,7 +47,7 @@ public final class SimulatedTime implements AutoCloseable {
     }
 
     public void advance(long seconds) {
-        loops.advance(Duration.ofSeconds(seconds));
+        runAs("", () -> loops.advance(Duration.ofSeconds(seconds)));
     }
 
     public void after(long seconds, Runnable work) {
@@ -64,10 +68,39 @@ public final class SimulatedTime implements AutoCloseable {
 
     /** All waits of the product are loops, so a fixed pause changes only how often they poll. */
     void pause() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
         advance(1);
         if (interrupted.getAsBoolean()) {
             throw new InterruptedException();
         }
+    }
+
+    /** Returns whether the product would run the current work on a thread whose name has this prefix. */
+    public boolean isOnOwnThread(String prefix) {
+        return threadName.startsWith(prefix);
+    }
+
+    void runAs(String name, Runnable work) {
+        String outer = threadName;
+        threadName = name;
+        try {
+            work.run();
+        } finally {
+            threadName = outer;
+        }
+    }
+
+    /** Runs the thread's work soon, without starting the thread. */
+    void start(Thread thread) {
+        liveThreads.add(thread);
+        timers.execute(() -> {
+            if (!thread.isInterrupted()) {
+                runAs(thread.getName(), () -> runUntil(thread::isInterrupted, thread));
+            }
+            liveThreads.remove(thread);
+        });
     }
 
     /** Returns a pool that passes its work to the executor, and starts no thread. */

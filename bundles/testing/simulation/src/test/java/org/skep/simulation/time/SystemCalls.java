@@ -63,9 +63,26 @@ public final class SystemCalls {
     @Replaces(Threads.class)
     public static ThreadPoolExecutor pool(String name, int size) {
         return SimulatedTime.current()
-                .map(time ->
-                        time.pool(name.startsWith("skep-plugin-call") ? Runnable::run : time.loops.open(name)::execute))
+                .map(time -> time.pool(
+                        name.startsWith("skep-plugin-call")
+                                ? Runnable::run
+                                : work -> time.after(0, () -> time.runAs(name, work))))
                 .orElseGet(() -> Threads.pool(name, size));
+    }
+
+    @Replaces(Thread.class)
+    public static void start(Thread thread) {
+        SimulatedTime.current()
+                .filter(time -> thread.getName().startsWith("skep-volume"))
+                .ifPresentOrElse(time -> time.start(thread), thread::start);
+    }
+
+    @Replaces(Thread.class)
+    public static boolean isAlive(Thread thread) {
+        return thread.isAlive()
+                || SimulatedTime.current()
+                        .filter(time -> time.liveThreads.contains(thread))
+                        .isPresent();
     }
 
     @Replaces(Thread.class)

@@ -1,0 +1,103 @@
+package org.skep.simulation.host;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.skep.api.file.DirectoryTree;
+import org.skep.api.runtime.RuntimeVolume;
+import org.skep.api.runtime.RuntimeVolumes;
+
+/** The volumes of a {@link SimulatedEngine}. Each has a real directory, which the agent inspects and marks. */
+public final class SimulatedVolumes implements RuntimeVolumes {
+    /** The names of the volumes that Skep did not create. */
+    public final Set<String> external = new HashSet<>();
+    /** The snapshots that a restore has downloaded and not cleaned up, by the volume's name. */
+    public final Map<String, Data> downloaded = new HashMap<>();
+
+    private final Map<String, Data> contents = new HashMap<>();
+    private final Host host;
+    private final Path root;
+
+    SimulatedVolumes(Host host, Path root) {
+        this.host = host;
+        this.root = root;
+    }
+
+    public Optional<Data> read(String name) {
+        return Optional.ofNullable(contents.get(name));
+    }
+
+    /** Creates a missing volume, as the start of a container does. */
+    public Data open(String name) {
+        if (!contents.containsKey(name)) {
+            write(name, Data.empty());
+        }
+        return contents.get(name);
+    }
+
+    public void write(String name, Data data) {
+        contents.put(name, data);
+        try {
+            Path file = Files.createDirectories(directory(name)).resolve("data");
+            if (data.writes().isEmpty()) {
+                Files.deleteIfExists(file);
+            } else {
+                Files.write(file, data.writes());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Path directory(String name) {
+        return root.resolve(name).resolve("_data");
+    }
+
+    @Override
+    public List<String> drivers() {
+        return List.of("local");
+    }
+
+    @Override
+    public boolean supportsSubpaths() {
+        return true;
+    }
+
+    @Override
+    public Optional<RuntimeVolumes.Stored> find(String name) {
+        return read(name).map(data -> new RuntimeVolumes.Stored(Optional.of(directory(name)), external.contains(name)));
+    }
+
+    @Override
+    public RuntimeVolumes.Stored create(RuntimeVolume volume) {
+        open(volume.name());
+        return find(volume.name()).orElseThrow();
+    }
+
+    @Override
+    public List<String> runningUsers(String name) {
+        return host.working().stream()
+                .filter(container -> container.volumes().contains(name))
+                .map(container -> container.task.name())
+                .toList();
+    }
+
+    @Override
+    public void remove(String name) {
+        contents.remove(name);
+        downloaded.remove(name);
+        external.remove(name);
+        try {
+            DirectoryTree.delete(root.resolve(name));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
