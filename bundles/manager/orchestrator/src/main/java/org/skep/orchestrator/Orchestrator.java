@@ -8,7 +8,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.osgi.service.condition.Condition;
 import org.skep.api.node.Roles;
-import org.skep.orchestrator.update.DrainImages;
+import org.skep.orchestrator.update.PendingImages;
 import org.skep.orchestrator.update.UpdateSupervisor;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Kind;
@@ -25,13 +25,13 @@ public final class Orchestrator {
     private final Store store;
     private final Loop loop;
     private final UpdateSupervisor updater;
-    private final DrainImages images;
+    private final PendingImages images;
     private StoreLoop storeLoop;
 
     @Activate
     public Orchestrator(@Reference Store store, @Reference Loops loops, @Reference NodeRequestBroker broker) {
         updater = new UpdateSupervisor(store, broker);
-        images = new DrainImages(broker);
+        images = new PendingImages(broker);
         this.store = store;
         loop = loops.open("skep-orchestrator");
     }
@@ -50,6 +50,6 @@ public final class Orchestrator {
         storeLoop.close();
         loop.close();
         updater.clear();
-        images.endPass();
+        images.serviceIds().forEach(images::cancel);
     }
 }

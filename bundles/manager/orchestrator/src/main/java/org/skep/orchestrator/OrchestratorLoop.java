@@ -5,7 +5,7 @@ import org.skep.orchestrator.reaper.TaskReaper;
 import org.skep.orchestrator.replicated.DrainReconciler;
 import org.skep.orchestrator.replicated.TaskMover;
 import org.skep.orchestrator.restart.DelayedStartReconciler;
-import org.skep.orchestrator.update.DrainImages;
+import org.skep.orchestrator.update.PendingImages;
 import org.skep.orchestrator.update.PreStartReconciler;
 import org.skep.orchestrator.update.UpdateSupervisor;
 import org.skep.store.Change;
@@ -22,7 +22,7 @@ final class OrchestratorLoop implements Reconciler {
 
     private final List<Reconciler> reconcilers;
 
-    OrchestratorLoop(Store store, UpdateSupervisor updater, DrainImages images) {
+    OrchestratorLoop(Store store, UpdateSupervisor updater, PendingImages images) {
         reconcilers = List.of(
                 new DelayedStartReconciler(store),
                 new TaskMover(store),

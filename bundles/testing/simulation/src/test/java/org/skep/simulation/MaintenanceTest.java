@@ -217,15 +217,17 @@ class MaintenanceTest {
         assertThat(run("node drain --wait host1")).contains("node update --availability active host1");
     }
 
-    @Test
-    void moveRequiresTheDependenciesOfTheTask() {
+    @ParameterizedTest
+    @ValueSource(strings = {"move --to host2"})
+    void volumeOperationRequiresTheDependenciesOfTheTask(String command) {
         createOnFirstHost("queue", "--replicas 1");
         createOnFirstHost("db", VOLUME + " --depends-on queue:healthy");
+        run("volume backup --target offsite data");
         world.hosts.forEach(host -> host.failingServices.add("queue"));
         world.working("queue").get(0).end(1);
         world.time.advance(30);
 
-        assertFails("volume move data --to host2", "waits until queue");
+        assertFails("volume " + command + " data", "waits until queue");
 
         assertThat(hostsOf("db")).containsExactly("host1");
     }
@@ -280,6 +282,15 @@ class MaintenanceTest {
         run("service update --force web");
 
         assertThat(hostsOf("web")).containsExactly("host1");
+    }
+
+    @Test
+    void updateRequiresImageOnDrainedNodeThatKeepsTheTask() {
+        createOnFirstHost("db", VOLUME + " --constraint node.hostname==host1");
+        assertFails("node drain --wait host1", "cannot move");
+
+        assertFails("service update --no-resolve-image --image db:missing db", "cannot get the image");
+        assertThat(world.observed.interrupted).isEmpty();
     }
 
     private void createOnFirstHost(String name, String flags) {

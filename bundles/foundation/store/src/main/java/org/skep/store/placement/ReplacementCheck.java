@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
@@ -16,6 +16,7 @@ import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.placement.Outdated;
+import org.skep.protocol.placement.PublishedPorts;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.store.volume.DrainRules;
@@ -49,15 +50,23 @@ public final class ReplacementCheck {
                 .toList();
     }
 
-    /** Returns the nodes that could run the replacement once the old task has stopped. */
-    public List<Node> destinations(Task old, ServiceSpec spec) {
-        Task next = replacement(old, spec);
-        TaskRequirements required = TaskRequirements.of(next, view);
-        return requiredNode(next, spec)
-                .map(Stream::of)
-                .orElseGet(view.nodes().all()::stream)
-                .filter(node -> accepts(node, old, required))
+    /** Returns the nodes that could run the replacement of one of a service's tasks, once that task has stopped. */
+    public List<Node> destinations(List<Task> tasks, ServiceSpec spec) {
+        Map<String, Task> byNode =
+                tasks.stream().collect(Collectors.toMap(Task::getNodeId, task -> task, (one, other) -> one));
+        Task first = tasks.get(0);
+        TaskRequirements required = TaskRequirements.of(replacement(first, spec), view);
+        boolean isMovable = byNode.values().stream()
+                .anyMatch(task -> requiredNode(replacement(task, spec), spec).isEmpty());
+        return view.nodes().all().stream()
+                .filter(node -> isMovable || byNode.containsKey(node.getId()))
+                .filter(node -> accepts(node, byNode.getOrDefault(node.getId(), first), required))
                 .toList();
+    }
+
+    static boolean competesForRoom(ServiceSpec spec) {
+        return spec.getTask().getResources().getReservations().getSerializedSize() > 0
+                || !PublishedPorts.onHost(spec.getEndpoint().getPortsList()).isEmpty();
     }
 
     /** Counts the replacement on a node that can run it, or returns why there is no such node. */

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.TaskStates;
-import org.skep.orchestrator.update.DrainImages;
+import org.skep.orchestrator.update.PendingImages;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -40,7 +40,7 @@ public final class DrainReconciler implements Reconciler {
     private static final Duration PULL_POLL_INTERVAL = Duration.ofMillis(250);
 
     private final Store store;
-    private final DrainImages images;
+    private final PendingImages images;
 
     /** The services that have tasks on drained nodes. */
     private final Set<String> serviceIds = new HashSet<>();
@@ -50,7 +50,7 @@ public final class DrainReconciler implements Reconciler {
     private Timer deadlineTimer = () -> {};
     private Instant nodesSettledAt = Instant.MIN;
 
-    public DrainReconciler(Store store, DrainImages images) {
+    public DrainReconciler(Store store, PendingImages images) {
         this.images = images;
         this.store = store;
     }
@@ -126,7 +126,8 @@ public final class DrainReconciler implements Reconciler {
                 drain.deadlines().forEach(deadlines::add);
             }
         }
-        if (images.endPass()) {
+        images.serviceIds().stream().filter(id -> !serviceIds.contains(id)).forEach(images::cancel);
+        if (!images.serviceIds().isEmpty()) {
             deadlines.add(now.plus(PULL_POLL_INTERVAL));
         }
         deadlineTimer.cancel();

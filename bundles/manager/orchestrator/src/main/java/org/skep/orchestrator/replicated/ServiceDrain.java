@@ -13,11 +13,10 @@ import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.RestartSupervisor;
-import org.skep.orchestrator.update.DrainImages;
+import org.skep.orchestrator.update.PendingImages;
 import org.skep.orchestrator.update.UpdateSettings;
 import org.skep.orchestrator.update.UpdateStates;
 import org.skep.protocol.CheckedUpdates;
-import org.skep.protocol.Node;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
@@ -32,6 +31,7 @@ import org.skep.store.StartOrder;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
+import org.skep.store.placement.ImagePreparation;
 import org.skep.store.placement.ReplacementCheck;
 import org.skep.store.volume.DrainRules;
 
@@ -39,7 +39,7 @@ import org.skep.store.volume.DrainRules;
 final class ServiceDrain {
 
     private final Store store;
-    private final DrainImages images;
+    private final PendingImages images;
     private final ServicePlan plan;
     private final Service service;
     private final UpdateSettings settings;
@@ -52,7 +52,7 @@ final class ServiceDrain {
     private final List<Task> unschedulable;
 
     /** @param nodesSettled whether a task that the scheduler has rejected is known to fit on no node */
-    ServiceDrain(Store store, DrainImages images, ServicePlan plan, boolean nodesSettled) {
+    ServiceDrain(Store store, PendingImages images, ServicePlan plan, boolean nodesSettled) {
         this.images = images;
         this.store = store;
         this.plan = plan;
@@ -168,11 +168,7 @@ final class ServiceDrain {
                 .obstacle(service.getId())
                 .filter(obstacle -> !(nodesSettled && slotHealth.dependsOnServiceWithoutNode(service)));
         List<Task> next = dependency.isPresent() ? List.of() : next(waiting, unavailable.size());
-        for (Task task : next) {
-            if (isDue(task)) {
-                stopOncePrepared(task);
-            }
-        }
+        stopOncePrepared(next.stream().filter(this::isDue).toList());
         return unavailable.stream()
                 .filter(health -> next.isEmpty())
                 .filter(health -> health.state() == SlotHealth.State.FAILED
@@ -188,29 +184,27 @@ final class ServiceDrain {
         return !plan.now().isBefore(Times.instant(task.getDrainFailure().getRetryAt()));
     }
 
-    /** Stops the task when a destination has the image, or if there is no destination to wait for. */
-    private void stopOncePrepared(Task task) throws InterruptedException {
-        Service revision = SpecsInUse.revisionOf(task, service);
-        List<Node> destinations = check.destinations(task, revision.getSpec());
-        Optional<DrainImages.Result> pulled = images.poll(revision, destinations, plan.view());
-        if (pulled.isEmpty()) {
+    /** Stops tasks of one revision when destinations have the image, or if there is no destination to wait for. */
+    private void stopOncePrepared(List<Task> due) throws InterruptedException {
+        if (due.isEmpty()) {
+            images.cancel(service.getId());
             return;
         }
-        DrainImages.Result result = pulled.get();
-        // Spread preferences come before the nodes that have the image.
-        boolean canAvoidNodes = revision.getSpec().getTask().getPlacement().getPreferencesCount() == 0;
-        if (result.error().isEmpty()) {
-            stop(task);
-        } else if (!result.nodeIds().isEmpty() && canAvoidNodes) {
-            RestartSupervisor.replace(plan, slotOf(task), task, result.nodeIds());
-        } else if (nodesSettled) {
-            Task.Builder blocked = task.toBuilder();
-            blocked.getDrainFailureBuilder()
-                    .setError(result.error())
-                    .setRetryAt(Times.timestamp(plan.now().plus(TaskMover.DRAIN_RETRY_DELAY)));
-            Batches.update(store, List.of(task), (tx, old) -> {
-                if (isUnchanged(tx, old)) {
-                    tx.update(blocked.build());
+        Service revision = SpecsInUse.revisionOf(due.get(0), service);
+        List<Task> tasks = due.stream()
+                .filter(task -> SpecsInUse.revisionOf(task, service).equals(revision))
+                .toList();
+        Optional<ImagePreparation.Result> result =
+                images.poll(plan, revision.getSpec(), tasks, check.destinations(tasks, revision.getSpec()));
+        if (result.isPresent() && result.get().error().isEmpty()) {
+            tasks.forEach(task -> RestartSupervisor.replace(
+                    plan, slotOf(task), task, result.get().nodeIds()));
+        } else if (result.isPresent()) {
+            Batches.update(store, tasks, (tx, task) -> {
+                if (isUnchanged(tx, task)) {
+                    tx.update(task.toBuilder()
+                            .setDrainFailure(TaskMover.failure(result.get().error(), plan.now()))
+                            .build());
                 }
             });
         }

@@ -46,7 +46,7 @@ public final class TaskMover implements Reconciler {
 
     private static final Duration MOVE_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration SCHEDULING_TIMEOUT = Duration.ofSeconds(30);
-    static final Duration DRAIN_RETRY_DELAY = Duration.ofMinutes(1);
+    private static final Duration DRAIN_RETRY_DELAY = Duration.ofMinutes(1);
 
     private final Store store;
     /** The service ID of each marked task, by task ID. */
@@ -270,10 +270,7 @@ public final class TaskMover implements Reconciler {
             if (keepReplacement && TaskStates.isActive(task)) {
                 unmarked.setDesiredState(TaskState.SHUTDOWN);
             } else if (move.isDrain() && isStillValid(move, view)) {
-                findError(move, now)
-                        .ifPresent(error -> unmarked.setDrainFailure(DrainFailure.newBuilder()
-                                .setError(error)
-                                .setRetryAt(Times.timestamp(now.plus(DRAIN_RETRY_DELAY)))));
+                findError(move, now).ifPresent(error -> unmarked.setDrainFailure(failure(error, now)));
             }
             tx.update(unmarked.build());
         });
@@ -284,6 +281,13 @@ public final class TaskMover implements Reconciler {
                     .ifPresent(to -> tx.update(
                             to.toBuilder().setDesiredState(TaskState.REMOVE).build()));
         }
+    }
+
+    static DrainFailure failure(String error, Instant now) {
+        return DrainFailure.newBuilder()
+                .setError(error)
+                .setRetryAt(Times.timestamp(now.plus(DRAIN_RETRY_DELAY)))
+                .build();
     }
 
     /** Returns empty if the replacement has only lost its node, so that another node can be tried at once. */

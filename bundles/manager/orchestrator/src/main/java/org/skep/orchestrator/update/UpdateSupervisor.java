@@ -15,7 +15,9 @@ import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.protocol.CheckedUpdates;
+import org.skep.protocol.Node;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateChecks;
@@ -29,26 +31,40 @@ import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.loop.Loop.Timer;
 import org.skep.store.loop.Timers;
+import org.skep.store.placement.ImagePreparation;
+import org.skep.store.placement.ReplacementCheck;
 
 /** Starts, advances and completes the rolling updates of services. */
 public final class UpdateSupervisor {
 
-    private static final Duration PULL_POLL_INTERVAL = Duration.ofMillis(50);
+    /** Most pulls find the image on the node, and are not worth a write to the store. */
+    private static final Duration REPORT_DELAY = Duration.ofSeconds(2);
+
     private static final Duration SLOW_POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** The same deploy may make room by changing other services, and Docker's client sends those changes one by one. */
     private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(5);
 
     private final Store store;
-    private final NodeRequestBroker broker;
-    private final Map<String, ImagePreparation> images = new HashMap<>();
+
+    private final PendingImages images;
+    private final Map<String, CheckedImage> checkedImages = new HashMap<>();
     private final Map<String, UpdateProgress> inProgress = new HashMap<>();
     private final Map<String, Timer> wakeups = new HashMap<>();
     private final Set<String> waitingForDependencies = new HashSet<>();
     private Timers timers;
 
+    private record CheckedImage(Service service, ImagePreparation.Result result) {
+        boolean isFor(Service current) {
+            return current.getSpecVersion().equals(service.getSpecVersion())
+                    && current.getUpdateStatus()
+                            .getStartedAt()
+                            .equals(service.getUpdateStatus().getStartedAt());
+        }
+    }
+
     public UpdateSupervisor(Store store, NodeRequestBroker broker) {
-        this.broker = broker;
+        images = new PendingImages(broker);
         this.store = store;
     }
 
@@ -58,18 +74,21 @@ public final class UpdateSupervisor {
 
     public void clear() {
         inProgress.clear();
-        images.values().forEach(ImagePreparation::cancel);
-        images.clear();
+        images.serviceIds().forEach(images::cancel);
+        checkedImages.clear();
         wakeups.clear();
         waitingForDependencies.clear();
     }
 
     public void remove(String serviceId) {
         inProgress.remove(serviceId);
-        ImagePreparation image = images.get(serviceId);
-        if (image != null
-                && store.view().services().get(serviceId).filter(image::isFor).isEmpty()) {
-            images.remove(serviceId).cancel();
+        if (store.view()
+                .services()
+                .get(serviceId)
+                .filter(UpdateStates::isInProgress)
+                .isEmpty()) {
+            images.cancel(serviceId);
+            checkedImages.remove(serviceId);
         }
         waitingForDependencies.remove(serviceId);
         cancelWakeup(serviceId);
@@ -173,37 +192,59 @@ public final class UpdateSupervisor {
     /** Returns whether the nodes have the image. Otherwise, a timer or a change of the service continues the update. */
     private boolean prepareImage(ServicePlan plan, UpdateProgress progress) throws InterruptedException {
         Service service = plan.service();
+        Optional<ImagePreparation.Result> result = Optional.ofNullable(checkedImages.get(service.getId()))
+                .filter(checked -> checked.isFor(service))
+                .map(CheckedImage::result)
+                .or(() -> checkImage(plan, progress));
+
+        String error = result.map(ImagePreparation.Result::error).orElse("");
+        UpdateImage status = UpdateImage.newBuilder()
+                .setPulling(result.isEmpty() && hasLasted(plan, REPORT_DELAY))
+                .setMissing(!error.isEmpty())
+                .addAllNodeIds(result.map(ImagePreparation.Result::nodeIds).orElse(List.of()))
+                .build();
+        if (!status.equals(service.getUpdateStatus().getImage())) {
+            updateService(service, (tx, current) -> UpdateStates.withImage(current, status, error));
+            return false;
+        }
+        if (result.isEmpty()) {
+            scheduleWakeup(
+                    progress,
+                    plan.now().plus(status.getPulling() ? SLOW_POLL_INTERVAL : ImagePreparation.POLL_INTERVAL));
+        }
+        return result.isPresent();
+    }
+
+    private Optional<ImagePreparation.Result> checkImage(ServicePlan plan, UpdateProgress progress) {
         List<Task> oldTasks = progress.slots().stream()
                 .filter(SlotUpdate::waiting)
                 .flatMap(slot -> slot.slot().activeTasks().stream())
                 .filter(TaskStates::isRunning)
                 .toList();
-        boolean isFirstCheck = !images.containsKey(service.getId());
-        if (isFirstCheck && oldTasks.isEmpty()) {
-            return true;
+        if (oldTasks.isEmpty()) {
+            return Optional.of(new ImagePreparation.Result(
+                    plan.service().getUpdateStatus().getImage().getNodeIdsList(), ""));
         }
-        if (isFirstCheck) {
-            images.put(service.getId(), new ImagePreparation(broker, plan, oldTasks));
-        }
-        ImagePreparation.Progress image =
-                images.get(service.getId()).poll(plan, progress.settings().maxWait());
-        if (!image.status().equals(service.getUpdateStatus().getImage())) {
-            updateService(service, (tx, current) -> UpdateStates.withImage(current, image.status(), image.failure()));
-            return false;
-        }
-        if (!image.ready()) {
-            scheduleWakeup(
-                    progress, plan.now().plus(image.status().getPulling() ? SLOW_POLL_INTERVAL : PULL_POLL_INTERVAL));
-        }
-        return image.ready();
+        ServiceSpec spec = plan.service().getSpec();
+        ReplacementCheck check = new ReplacementCheck(plan.view());
+        List<Node> destinations = check.destinations(oldTasks, spec);
+        // The same deploy may still make room.
+        Optional<ImagePreparation.Result> result =
+                images.poll(plan, spec, oldTasks, destinations.isEmpty() ? check.suitableNodes(spec) : destinations);
+        result.ifPresent(found -> checkedImages.put(plan.service().getId(), new CheckedImage(plan.service(), found)));
+        return result;
+    }
+
+    private static boolean hasLasted(ServicePlan plan, Duration duration) {
+        return !plan.now()
+                .isBefore(Times.instant(plan.service().getUpdateStatus().getStartedAt())
+                        .plus(duration));
     }
 
     private void failUnlessJustStarted(ServicePlan plan, UpdateProgress progress, String obstacle)
             throws InterruptedException {
         Service service = plan.service();
-        if (plan.now()
-                .isBefore(
-                        Times.instant(service.getUpdateStatus().getStartedAt()).plus(ROOM_TIMEOUT))) {
+        if (!hasLasted(plan, ROOM_TIMEOUT)) {
             scheduleWakeup(progress, plan.now().plus(SLOW_POLL_INTERVAL));
         } else {
             UpdateImage missing = UpdateImage.newBuilder().setMissing(true).build();

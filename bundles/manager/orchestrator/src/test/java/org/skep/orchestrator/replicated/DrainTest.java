@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.skep.orchestrator.OrchestratorFixture;
-import org.skep.orchestrator.update.DrainImages;
+import org.skep.orchestrator.update.PendingImages;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
@@ -251,13 +251,26 @@ class DrainTest {
     }
 
     @Test
+    void pullThatNeverEndsBlocksTheDrain() {
+        create(1, UpdateOrder.STOP_FIRST, 1);
+        swarm.changeNode(
+                "n2",
+                node -> node.setDescription(node.getDescription().toBuilder().setFeatureLevel(4)));
+        swarm.drain("n1");
+        swarm.advance(Duration.ofMinutes(11));
+
+        assertThat(runningOn()).containsExactly("n1");
+        assertThat(errors()).singleElement().asString().contains("has not ended after 10m");
+    }
+
+    @Test
     void blockedDrainSetsNoTimer() throws Exception {
         createAndDrain(2, UpdateOrder.STOP_FIRST, 1, TaskState.PREPARING);
         swarm.advance(Duration.ofHours(1));
         assertThat(runningOn()).containsExactly("n1");
         List<Duration> delays = new ArrayList<>();
         Loop loop = swarm.loops.open("drain");
-        DrainReconciler reconciler = new DrainReconciler(swarm.store, new DrainImages(swarm.pulls));
+        DrainReconciler reconciler = new DrainReconciler(swarm.store, new PendingImages(swarm.pulls));
         reconciler.attach(new Timers() {
             @Override
             public Instant now() {

@@ -1,6 +1,7 @@
 package org.skep.control.server.stack;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,23 +12,17 @@ import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.ManagerStore;
-import org.skep.control.server.NodeCall;
-import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
-import org.skep.protocol.Node;
-import org.skep.protocol.NodeSpec;
-import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PreStartSpecs;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskSpec;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.placement.Constraint;
-import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
-import org.skep.store.RegistryAuthInjector;
 import org.skep.store.View;
+import org.skep.store.placement.ImagePreparation;
+import org.skep.store.placement.ReplacementCheck;
 
 /**
  * Refuses to stop a running service for an image that no node can get. A renamed service, a service with a new mode and
@@ -87,7 +82,8 @@ record ReplacementImages(ManagerStore store, View view) {
                 .filter(step -> !step.getImage().isEmpty())
                 .map(step -> PreStartSpecs.of(task, step));
         Stream.concat(Stream.of(task), steps)
-                .flatMap(spec -> findError(spec).stream())
+                .flatMap(spec ->
+                        findError(change.getAfter().toBuilder().setTask(spec).build()).stream())
                 .findFirst()
                 .ifPresent(error -> {
                     throw SkepException.state(
@@ -98,49 +94,15 @@ record ReplacementImages(ManagerStore store, View view) {
                 });
     }
 
-    /** An image that the registry lacks may exist on a single node. */
-    private Optional<String> findError(TaskSpec task) {
-        ReachRequest request = RegistryAuthInjector.pullRequest(task, view);
-        List<Constraint> constraints = Constraint.parseAll(task.getPlacement().getConstraintsList());
-        List<Node> nodes = view.nodes().all().stream()
-                .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN
-                        && node.getSpec().getAvailability() == NodeSpec.Availability.ACTIVE
-                        && Constraint.allMet(constraints, node))
-                .toList();
-        // The first node alone decides most cases, without a pull on every node.
-        return findError(nodes.stream().limit(1).toList(), request)
-                .flatMap(error ->
-                        nodes.size() == 1 ? Optional.of(error) : findError(nodes.subList(1, nodes.size()), request));
-    }
-
-    /** Returns an error only if all of the nodes report an error. */
-    private Optional<String> findError(List<Node> nodes, ReachRequest request) {
-        if (nodes.stream().anyMatch(node -> node.getDescription().getFeatureLevel() < FeatureLevel.SAFETY_RULES)) {
-            return Optional.empty();
-        }
-        List<NodeCall> calls = nodes.stream()
-                .map(node -> NodeCall.start(store.broker(), node, request))
-                .toList();
-        try {
-            Optional<String> error = Optional.empty();
-            for (NodeCall call : calls) {
-                error = call.await(PULL_TIMEOUT)
-                        .map(response -> response.getImagePull().getError())
-                        .filter(text -> !text.isEmpty());
-                if (error.isEmpty()) {
-                    break;
-                }
-            }
-            return error;
-        } catch (SkepException e) {
-            // The unavailable node may have the image.
-            return Optional.empty();
+    private Optional<String> findError(ServiceSpec spec) {
+        try (ImagePreparation check = new ImagePreparation(store.broker(), spec, List.of(), Instant.now())) {
+            return check.await(view, new ReplacementCheck(view).suitableNodes(spec), PULL_TIMEOUT)
+                    .map(ImagePreparation.Result::error)
+                    .filter(error -> !error.isEmpty());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw SkepException.state(
                     ErrorCodes.INTERRUPTED, "interrupted while checking an image", "nothing has changed");
-        } finally {
-            calls.forEach(NodeCall::close);
         }
     }
 }

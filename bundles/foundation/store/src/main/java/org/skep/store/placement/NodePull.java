@@ -1,4 +1,4 @@
-package org.skep.orchestrator.update;
+package org.skep.store.placement;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
