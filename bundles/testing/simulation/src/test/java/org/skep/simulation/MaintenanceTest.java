@@ -218,7 +218,7 @@ class MaintenanceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"move --to host2"})
+    @ValueSource(strings = {"move --to host2", "backup --target offsite --mode stop", "restore -f --target offsite"})
     void volumeOperationRequiresTheDependenciesOfTheTask(String command) {
         createOnFirstHost("queue", "--replicas 1");
         createOnFirstHost("db", VOLUME + " --depends-on queue:healthy");
@@ -290,6 +290,16 @@ class MaintenanceTest {
         assertFails("node drain --wait host1", "cannot move");
 
         assertFails("service update --no-resolve-image --image db:missing db", "cannot get the image");
+        assertThat(world.observed.interrupted).isEmpty();
+    }
+
+    @Test
+    void restoreRequiresImageOnDestination() {
+        createOnFirstHost("db", VOLUME);
+        run("volume backup --target offsite data");
+        world.hosts.get(1).reachesRegistry = false;
+
+        assertFails("volume restore -f --target offsite --to host2 data", "cannot get the image");
         assertThat(world.observed.interrupted).isEmpty();
     }
 

@@ -320,6 +320,10 @@ final class BackupRunner implements Runnable {
 
     private void stopTasks(Node node) throws InterruptedException {
         BackupNodes.requireActive(new BackupNodes(store.view()).withId(node.getId()), volume());
+        VolumeMoveValidator.prepareRestart(store, volume(), node, new VolumeNodes(broker, () -> {
+            lease.keepAlive();
+            checkNotEnded();
+        }));
         showStep("stopping the tasks");
         lease.stopTasks();
         checkNotEnded();

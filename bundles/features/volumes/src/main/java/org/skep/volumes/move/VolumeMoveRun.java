@@ -160,7 +160,7 @@ final class VolumeMoveRun {
         transferred.set(0);
         for (Volume volume : volumes()) {
             inspect(volume, source, destination);
-            new VolumeMoveValidator(store.view()).requireImages(volume, destination, nodes);
+            VolumeMoveValidator.prepareRestart(store, volume, destination, nodes);
         }
         long total =
                 sourceData.values().stream().mapToLong(VolumeData::getSizeBytes).sum();
@@ -240,6 +240,7 @@ final class VolumeMoveRun {
         }
         for (Volume volume : volumes()) {
             new VolumeMoveValidator(store.view()).requireTasksCanRun(volume, node(move.getToNodeId()));
+            VolumeMoveValidator.prepareRestart(store, volume, node(move.getToNodeId()), nodes);
             nodes.requireOnlyTasks(node(move.getFromNodeId()), Names.of(volume));
         }
     }

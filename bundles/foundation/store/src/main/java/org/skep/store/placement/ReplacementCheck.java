@@ -1,32 +1,43 @@
 package org.skep.store.placement;
 
+import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PreStartSteps;
+import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
+import org.skep.protocol.Times;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.PublishedPorts;
+import org.skep.protocol.placement.SlotHealth;
 import org.skep.store.SpecsInUse;
+import org.skep.store.StartOrder;
 import org.skep.store.View;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
 
 /**
- * Decides whether a working task may stop: its replacement must have a node, by the scheduler's own filters. An instance
- * counts each replacement that it has accepted, so use one instance for the tasks that stop together.
+ * Decides whether a working task may stop: its replacement must have a node, by the scheduler's own filters, its start
+ * conditions must hold, and the {@link ImagePreparation} must pass. An instance counts each replacement that it has accepted,
+ * so use one instance for the tasks that stop together.
  */
 public final class ReplacementCheck {
+
+    private static final Comparator<Task> BY_AGE =
+            Comparator.comparing(task -> Times.instant(task.getMeta().getCreatedAt()));
 
     private final View view;
     private final String drainedNodeId;
@@ -40,6 +51,58 @@ public final class ReplacementCheck {
     public ReplacementCheck(View view, String drainedNodeId) {
         this.drainedNodeId = drainedNodeId;
         this.view = view;
+    }
+
+    /** @param mayStop the tasks whose turn it is; empty with an empty obstacle while other tasks are starting */
+    public record Turn(List<Task> mayStop, Optional<String> obstacle) {}
+
+    /**
+     * Selects the next tasks of a stop-first drain. Each unavailable slot uses up a part of the parallelism.
+     *
+     * @param nodesSettled whether a task that the scheduler has rejected is known to fit on no node
+     */
+    public Turn nextToDrain(Service service, List<Task> waiting, boolean nodesSettled, Instant now) {
+        DrainRules rules = new DrainRules(view);
+        Map<Long, List<Task>> slots = view.tasks().ofService(service.getId()).stream()
+                .collect(Collectors.groupingBy(Task::getSlot, TreeMap::new, Collectors.toList()));
+        waiting.forEach(task -> slots.remove(task.getSlot()));
+        List<SlotHealth> unavailable = slots.values().stream()
+                // A slot that has used up its restarts blocks only the drain that has moved the slot.
+                .filter(slot -> slot.stream().anyMatch(VolumeUse::isActive)
+                        || rules.isDrained(Collections.max(slot, BY_AGE).getDrainedNodeId()))
+                .map(slot -> rules.slotHealth(now).of(service, slot))
+                .filter(health -> health.state() != SlotHealth.State.HEALTHY)
+                .toList();
+        long parallelism =
+                service.getSpec().hasUpdate() ? service.getSpec().getUpdate().getParallelism() : 1;
+        long count = parallelism == 0 ? waiting.size() : parallelism - unavailable.size();
+        if (count > 0 && unmetCondition(service, nodesSettled, now).isEmpty()) {
+            return new Turn(waiting.stream().limit(count).toList(), Optional.empty());
+        }
+        return new Turn(
+                List.of(),
+                unavailable.stream()
+                        .filter(health -> health.state() == SlotHealth.State.FAILED
+                                || nodesSettled && health.state() == SlotHealth.State.UNSCHEDULABLE)
+                        .map(SlotHealth::reason)
+                        .findFirst()
+                        .or(() -> startObstacle(service, /* draining= */ true, now)
+                                .filter(any -> nodesSettled)));
+    }
+
+    /** Returns a start condition that the replacement would wait for, unless that dependency is already starting. */
+    public Optional<String> startObstacle(Service service, boolean draining, Instant now) {
+        return unmetCondition(service, draining, now)
+                .filter(any -> !new DrainRules(view).slotHealth(now).dependsOnStartingService(service));
+    }
+
+    /** A drain does not wait for a dependency that has no node, because the drain may itself be the cause. */
+    Optional<String> unmetCondition(Service service, boolean draining, Instant now) {
+        return new StartOrder(view)
+                .obstacle(service.getId())
+                .filter(any ->
+                        !draining || !new DrainRules(view).slotHealth(now).dependsOnServiceWithoutNode(service))
+                .map("the replacement "::concat);
     }
 
     /** Returns the nodes that could run such a task if they had no other tasks. */

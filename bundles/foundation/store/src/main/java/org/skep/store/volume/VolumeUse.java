@@ -254,7 +254,7 @@ public record VolumeUse(View view) {
                 .get(task.getServiceId())
                 .filter(service -> !PreStartSteps.isStep(task))
                 .map(service -> task.toBuilder()
-                        .setSpec(SpecsInUse.effective(service).getTask())
+                        .setSpec(SpecsInUse.revisionOf(task, service).getSpec().getTask())
                         .build())
                 .orElse(task);
     }

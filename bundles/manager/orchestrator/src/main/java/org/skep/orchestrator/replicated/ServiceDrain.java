@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.orchestrator.plan.RestartRules;
@@ -24,10 +23,8 @@ import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.Outdated;
-import org.skep.protocol.placement.SlotHealth;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.store.SpecsInUse;
-import org.skep.store.StartOrder;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
@@ -45,7 +42,7 @@ final class ServiceDrain {
     private final UpdateSettings settings;
     private final DrainRules rules;
     private final ReplacementCheck check;
-    private final SlotHealthRules slotHealth;
+
     private final boolean nodesSettled;
 
     /** The tasks for which the scheduler has found no node. The data of one slot says nothing about other slots. */
@@ -61,7 +58,7 @@ final class ServiceDrain {
         settings = UpdateSettings.configured(service.getSpec());
         rules = new DrainRules(plan.view());
         check = new ReplacementCheck(plan.view());
-        slotHealth = rules.slotHealth(plan.now());
+        SlotHealthRules slotHealth = rules.slotHealth(plan.now());
         unschedulable = activeTasks()
                 .filter(task -> nodesSettled && slotHealth.isUnschedulable(task, service) && !rules.needsData(task))
                 .toList();
@@ -149,35 +146,11 @@ final class ServiceDrain {
                         .findFirst());
     }
 
-    /**
-     * Every unavailable slot counts, so that a drain never stops the last tasks that work.
-     *
-     * @return why the waiting tasks cannot move
-     */
+    /** @return why the waiting tasks cannot move */
     private Optional<String> stopNextTasks(List<Task> waiting) throws InterruptedException {
-        Set<SlotKey> waitingSlots =
-                waiting.stream().map(task -> slotOf(task).key()).collect(Collectors.toSet());
-        List<SlotHealth> unavailable = plan.slots().values().stream()
-                .filter(slot -> !waitingSlots.contains(slot.key()))
-                .filter(slot -> !slot.activeTasks().isEmpty() || wasOnDrainedNode(slot))
-                .map(slot -> slotHealth.of(service, slot.tasks()))
-                .filter(health -> health.state() != SlotHealth.State.HEALTHY)
-                .toList();
-        // A replacement could not start before its dependencies.
-        Optional<String> dependency = new StartOrder(plan.view())
-                .obstacle(service.getId())
-                .filter(obstacle -> !(nodesSettled && slotHealth.dependsOnServiceWithoutNode(service)));
-        List<Task> next = dependency.isPresent() ? List.of() : next(waiting, unavailable.size());
-        stopOncePrepared(next.stream().filter(this::isDue).toList());
-        return unavailable.stream()
-                .filter(health -> next.isEmpty())
-                .filter(health -> health.state() == SlotHealth.State.FAILED
-                        || nodesSettled && health.state() == SlotHealth.State.UNSCHEDULABLE)
-                .map(SlotHealth::reason)
-                .findFirst()
-                .or(() -> dependency
-                        .filter(obstacle -> nodesSettled && !slotHealth.dependsOnStartingService(service))
-                        .map("the replacement "::concat));
+        ReplacementCheck.Turn turn = check.nextToDrain(service, waiting, nodesSettled, plan.now());
+        stopOncePrepared(turn.mayStop().stream().filter(this::isDue).toList());
+        return turn.obstacle();
     }
 
     private boolean isDue(Task task) {
@@ -208,11 +181,6 @@ final class ServiceDrain {
                 }
             });
         }
-    }
-
-    /** A slot that has used up its restarts blocks only the drain that has moved the slot. */
-    private boolean wasOnDrainedNode(Slot slot) {
-        return rules.isDrained(slot.newest().getDrainedNodeId());
     }
 
     private List<Task> next(List<Task> tasks, long unfinished) {

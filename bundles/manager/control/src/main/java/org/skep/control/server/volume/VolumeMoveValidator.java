@@ -1,25 +1,23 @@
 package org.skep.control.server.volume;
 
 import java.time.Instant;
-import java.util.Optional;
+import java.util.List;
 import org.skep.api.SkepException;
-import org.skep.protocol.FeatureLevel;
+import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
-import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.protocol.placement.SlotHealthRules;
-import org.skep.protocol.reach.ReachRequest;
-import org.skep.store.RegistryAuthInjector;
 import org.skep.store.SpecsInUse;
-import org.skep.store.StartOrder;
+import org.skep.store.Store;
 import org.skep.store.View;
+import org.skep.store.placement.ImagePreparation;
 import org.skep.store.placement.ReplacementCheck;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
@@ -38,48 +36,67 @@ public record VolumeMoveValidator(View view) {
     /** Running tasks must not stop for an operation after which their replacements could not start. */
     public void requireTasksCanRun(Volume volume, Node node) {
         requireAvailable(node);
+        requireReplacements(
+                new VolumeUse(view)
+                        .tasks(volume).stream().filter(VolumeUse::isActive).toList(),
+                node);
+    }
+
+    private void requireReplacements(List<Task> tasks, Node node) {
         ReplacementCheck check = new ReplacementCheck(view);
-        for (Task task : new VolumeUse(view).tasks(volume)) {
+        for (Task task : tasks) {
+            boolean draining =
+                    !task.getNodeId().equals(node.getId()) && new DrainRules(view).isDrained(task.getNodeId());
             view.services()
                     .get(task.getServiceId())
-                    .filter(service -> VolumeUse.isActive(task))
-                    .flatMap(service -> check.reserveOn(node, task, SpecsInUse.effective(service))
-                            .or(() -> findUnmetDependency(task, service)))
+                    .flatMap(service -> check.reserveOn(
+                                    node,
+                                    task,
+                                    SpecsInUse.revisionOf(task, service).getSpec())
+                            .or(() -> check.startObstacle(service, draining, Instant.now())
+                                    .filter(any -> isWorking(task))))
                     .ifPresent(reason -> {
-                        throw refused(
-                                "service " + task.getServiceAnnotations().getName()
-                                        + " cannot follow the data, because " + reason,
-                                "remove the cause, or choose another node");
+                        throw cannotRestart(task, reason);
                     });
         }
     }
 
-    /** A dependency that is starting delays the task only briefly, and a drain may itself have stopped a dependency. */
-    private Optional<String> findUnmetDependency(Task task, Service service) {
-        DrainRules rules = new DrainRules(view);
-        SlotHealthRules health = rules.slotHealth(Instant.now());
-        return new StartOrder(view)
-                .obstacle(service.getId())
-                .filter(any ->
-                        task.getStatus().getState() == TaskState.RUNNING && !health.dependsOnStartingService(service))
-                .filter(any -> !rules.isDrained(task.getNodeId()) || !health.dependsOnServiceWithoutNode(service))
-                .map("the new task "::concat);
+    private boolean isWorking(Task task) {
+        return VolumeUse.isActive(task)
+                && task.getStatus().getState() == TaskState.RUNNING
+                && !new VolumeUse(view).mustStop(task);
     }
 
-    /** Has the node pull the images of the volume's running tasks. An older node pulls only for a task. */
-    public void requireImages(Volume volume, Node node, VolumeNodes nodes) throws InterruptedException {
-        VolumeUse use = new VolumeUse(view);
-        for (Task task : use.liveTasks(volume)) {
-            if (task.getStatus().getState() == TaskState.RUNNING
-                    && node.getDescription().getFeatureLevel() >= FeatureLevel.SAFETY_RULES) {
-                ReachRequest pull =
-                        RegistryAuthInjector.pullRequest(use.replacement(task).getSpec(), view);
-                String error = nodes.ask(node, pull.toBuilder()).getImagePull().getError();
+    /** Has the node pull the images. Call this before the volume's tasks stop to start again on that node. */
+    public static void prepareRestart(Store store, Volume volume, Node node, VolumeNodes nodes)
+            throws InterruptedException {
+        VolumeUse use = new VolumeUse(store.view());
+        List<Task> tasks = use.tasks(volume).stream()
+                .filter(new VolumeMoveValidator(use.view())::isWorking)
+                .toList();
+        for (Task task : tasks) {
+            ServiceSpec spec = ServiceSpec.newBuilder()
+                    .setTask(use.replacement(task).getSpec())
+                    .build();
+            try (ImagePreparation check = new ImagePreparation(nodes.broker(), spec, List.of(task), Instant.now())) {
+                VolumeNodes.Poll<ImagePreparation.Result> poll = timeout -> {
+                    View view = store.view();
+                    new VolumeMoveValidator(view)
+                            .requireReplacements(tasks, NodeOperations.findByNameOrId(view, node.getId()));
+                    return check.await(view, List.of(node), timeout);
+                };
+                String error = nodes.await(node, poll, () -> 0).error();
                 if (!error.isEmpty()) {
-                    throw refused("node " + Names.of(node) + " cannot get the image: " + error, "");
+                    throw cannotRestart(task, error);
                 }
             }
         }
+    }
+
+    private static SkepException cannotRestart(Task task, String reason) {
+        return refused(
+                "service " + task.getServiceAnnotations().getName() + " could not start again, because " + reason,
+                "remove the cause, or scale the service to 0 first");
     }
 
     /** Like {@link #requireTasksCanRun}, but only if the data changes its node while a task runs elsewhere. */
