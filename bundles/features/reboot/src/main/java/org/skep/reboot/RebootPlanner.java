@@ -20,7 +20,7 @@ import org.skep.shell.commands.listing.NaturalOrder;
 import org.skep.store.Consensus;
 import org.skep.store.Quorum;
 import org.skep.store.View;
-import org.skep.store.placement.Interruptions;
+import org.skep.store.placement.DrainPlan;
 
 /** Selects and orders the nodes of a reboot, and describes the plan. */
 record RebootPlanner(View view, Consensus.Status raft, NodeQueries queries) {
@@ -77,7 +77,7 @@ record RebootPlanner(View view, Consensus.Status raft, NodeQueries queries) {
         for (Reboot.Step step : plan.steps()) {
             Node node = view.nodes().get(step.nodeId()).orElseThrow();
             lines.add(++number + ". " + step.hostname() + (isManager(node) ? " (manager)" : " (worker)"));
-            List<String> notes = new ArrayList<>(new Interruptions(view, plan.moveVolumes()).of(node));
+            List<String> notes = new ArrayList<>(new DrainPlan(view, node, plan.moveVolumes()).run());
             if (step.losesQuorum()) {
                 notes.add("the swarm has no quorum until the node returns");
             }

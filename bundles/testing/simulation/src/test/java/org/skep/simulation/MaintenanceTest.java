@@ -303,6 +303,13 @@ class MaintenanceTest {
         assertThat(world.observed.interrupted).isEmpty();
     }
 
+    @Test
+    void planNamesVolumeThatBlocksTheDrain() {
+        createOnFirstHost("db", VOLUME + " --constraint node.hostname==host1");
+
+        assertThat(run("node drain --dry-run host1")).contains("service db can block the drain");
+    }
+
     private void createOnFirstHost(String name, String flags) {
         Stream.of("host2", "host3").forEach(host -> run("node update --availability pause " + host));
         run("service create -d --no-resolve-image --name " + name + " " + flags + " " + name + ":good");

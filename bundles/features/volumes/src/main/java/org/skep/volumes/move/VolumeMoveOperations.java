@@ -26,7 +26,7 @@ import org.skep.protocol.control.VolumeList;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
 import org.skep.store.View;
-import org.skep.store.placement.Interruptions;
+import org.skep.store.placement.DrainPlan;
 import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
 
@@ -50,7 +50,13 @@ public final class VolumeMoveOperations implements ControlMethods {
                     ReferenceResolver.volume(view, call.getReference()),
                     NodeOperations.findByNameOrId(view, call.getNode()));
             return InterruptionPlan.newBuilder()
-                    .addAllLines(new Interruptions(view, /* moveVolumes= */ true).of(group))
+                    .addAllLines(group.stream()
+                            .flatMap(volume -> new VolumeUse(view).liveTasks(volume).stream())
+                            .map(task -> "service "
+                                    + task.getServiceAnnotations().getName() + " " + DrainPlan.WAITS_FOR_VOLUME)
+                            .distinct()
+                            .sorted()
+                            .toList())
                     .build();
         });
         api.addUnary(ControlGrpc.getMoveVolumeMethod(), call -> VolumeList.newBuilder()

@@ -20,6 +20,7 @@ import org.skep.protocol.store.TransactionEntry;
 import org.skep.protocol.store.TransactionHeader;
 import org.skep.store.Change;
 import org.skep.store.Kind;
+import org.skep.store.Transaction;
 
 /**
  * The immutable state of the store at one log index.
@@ -65,6 +66,11 @@ public record StoreState(long index, long base, String proposer, long sequence, 
                 .map(meta -> Times.instant(meta.getUpdatedAt()))
                 .max(Comparator.naturalOrder())
                 .orElse(Instant.EPOCH);
+    }
+
+    /** Returns a transaction that is never committed, for dry runs. */
+    public Transaction copy() {
+        return new PendingTransaction(tables, index + 1, Times.timestamp(Instant.now()));
     }
 
     static TransactionHeader header(byte[] entry) throws InvalidProtocolBufferException {

@@ -40,16 +40,11 @@ public final class ReplacementCheck {
             Comparator.comparing(task -> Times.instant(task.getMeta().getCreatedAt()));
 
     private final View view;
-    private final String drainedNodeId;
+
     private final Map<String, NodeInfo> loadedNodes = new HashMap<>();
 
     public ReplacementCheck(View view) {
-        this(view, "");
-    }
 
-    /** @param drainedNodeId a node that takes no replacements, for the plan of a drain that has not begun */
-    public ReplacementCheck(View view, String drainedNodeId) {
-        this.drainedNodeId = drainedNodeId;
         this.view = view;
     }
 
@@ -153,7 +148,7 @@ public final class ReplacementCheck {
         });
     }
 
-    private Optional<String> reserveAmong(Collection<Node> nodes, Task old, ServiceSpec spec) {
+    Optional<String> reserveAmong(Collection<Node> nodes, Task old, ServiceSpec spec) {
         Task next = replacement(old, spec);
         TaskRequirements required = TaskRequirements.of(next, view);
         // The old task's node usually has room, and then the tasks of no other node are read.
@@ -198,9 +193,7 @@ public final class ReplacementCheck {
         freed.forEach(info::remove);
         boolean fits = NodeFilter.acceptsIfAvailable(info, required);
         freed.forEach(info::add);
-        return fits
-                && !node.getId().equals(drainedNodeId)
-                && (NodeInfo.isAvailable(info.node()) || new DrainRules(view).mayStart(old, node.getId()));
+        return fits && (NodeInfo.isAvailable(info.node()) || new DrainRules(view).mayStart(old, node.getId()));
     }
 
     private static boolean dependsOnLoad(TaskRequirements required) {
@@ -222,7 +215,7 @@ public final class ReplacementCheck {
                 });
     }
 
-    private static boolean stays(Task task) {
+    static boolean stays(Task task) {
         return VolumeUse.isActive(task) && VolumeUse.isLive(task);
     }
 

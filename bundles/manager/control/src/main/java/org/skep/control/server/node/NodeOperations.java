@@ -35,7 +35,7 @@ import org.skep.protocol.control.NodeList;
 import org.skep.store.Consensus;
 import org.skep.store.ManagerContent;
 import org.skep.store.View;
-import org.skep.store.placement.Interruptions;
+import org.skep.store.placement.DrainPlan;
 import org.skep.store.volume.DrainRules;
 
 /** Serves the Control API calls for nodes. */
@@ -96,10 +96,10 @@ public final class NodeOperations implements ControlMethods {
     @Override
     public void register(MethodBindings api) {
         api.addUnary(ControlGrpc.getPlanDrainMethod(), call -> {
-            View view = store.view();
+            View view = store.unfilteredView();
             return InterruptionPlan.newBuilder()
-                    .addAllLines(new Interruptions(view, /* moveVolumes= */ true)
-                            .of(findByNameOrId(view, call.getReference())))
+                    .addAllLines(new DrainPlan(view, findByNameOrId(view, call.getReference()), /* moveVolumes= */ true)
+                            .run())
                     .build();
         });
         api.addList(ControlGrpc.getListNodesMethod(), call -> list(), part -> NodeList.newBuilder()

@@ -1,0 +1,184 @@
+package org.skep.store.placement;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.skep.protocol.Names;
+import org.skep.protocol.Node;
+import org.skep.protocol.NodeSpec;
+import org.skep.protocol.NodeStatus;
+import org.skep.protocol.RestartPolicy;
+import org.skep.protocol.Service;
+import org.skep.protocol.ServiceDefaults;
+import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus;
+import org.skep.store.SpecsInUse;
+import org.skep.store.Transaction;
+import org.skep.store.View;
+import org.skep.store.internal.StoreState;
+import org.skep.store.volume.DrainRules;
+import org.skep.store.volume.VolumeUse;
+
+/** Drains a node in a copy of the state, with the drain's own checks, and assumes that images and programs work. */
+public final class DrainPlan {
+    public static final String WAITS_FOR_VOLUME = "stops on the node until its volume is available again";
+
+    private final Transaction state;
+    private final String nodeId;
+    private final ReplacementCheck check;
+    private final DrainRules rules;
+    private final Instant now = Instant.now();
+    private final Map<String, List<Task>> unvisited;
+    private final Map<String, String> effects = new TreeMap<>();
+    private boolean lacksRoom;
+
+    public DrainPlan(View view, Node node, boolean moveVolumes) {
+        state = ((StoreState) view).copy();
+        nodeId = node.getId();
+        Node.Builder drained = node.toBuilder();
+        drained.getSpecBuilder().setAvailability(NodeSpec.Availability.DRAIN).setKeepVolumes(!moveVolumes);
+        state.update(drained.build());
+        check = new ReplacementCheck(state);
+        rules = new DrainRules(state);
+        unvisited = view.tasks().onNode(nodeId).stream()
+                .filter(ReplacementCheck::stays)
+                .collect(Collectors.groupingBy(Task::getServiceId));
+    }
+
+    /** Returns a line for each service that is interrupted or blocks the drain, sorted by name. */
+    public List<String> run() {
+        List<Service> services = unvisited.keySet().stream()
+                .flatMap(id -> state.services().get(id).stream())
+                .sorted(Comparator.comparing(Names::of))
+                .toList();
+        Map<String, List<Task>> unplaced = new HashMap<>();
+        for (Service service : services) {
+            unplaced.put(
+                    service.getId(),
+                    unvisited.get(service.getId()).stream()
+                            .filter(task -> !reserve(task, service))
+                            .toList());
+        }
+        services.forEach(service -> visit(service, unplaced));
+        return effects.entrySet().stream()
+                .map(effect -> "service " + effect.getKey() + " " + effect.getValue())
+                .toList();
+    }
+
+    private boolean reserve(Task task, Service service) {
+        ServiceSpec spec = SpecsInUse.revisionOf(task, service).getSpec();
+        if (spec.hasGlobal() || rules.needsData(task) && !rules.movesData(task, nodeId)) {
+            return false;
+        }
+        List<Node> others = state.nodes().all().stream()
+                .filter(node -> !node.getId().equals(nodeId))
+                .toList();
+        boolean fits = check.reserveAmong(others, task, spec).isEmpty();
+        lacksRoom |= !fits
+                && ReplacementCheck.competesForRoom(spec)
+                && !check.suitableNodes(spec).isEmpty();
+        return fits;
+    }
+
+    private void visit(Service service, Map<String, List<Task>> unplaced) {
+        List<Task> tasks = unvisited.remove(service.getId());
+        if (tasks != null) {
+            service.getSpec().getDependsOnList().forEach(dependency -> state.services()
+                    .named(dependency.getService())
+                    .ifPresent(other -> visit(other, unplaced)));
+            drain(service, tasks, unplaced.get(service.getId()))
+                    .ifPresent(effect -> effects.put(Names.of(service), effect));
+        }
+    }
+
+    private Optional<String> drain(Service service, List<Task> tasks, List<Task> unplaced) {
+        ServiceSpec spec = service.getSpec();
+        if (service.hasJobStatus()) {
+            return Optional.of("is a running job, whose task stops and starts again");
+        }
+        if (spec.getTask().hasRestart()
+                && spec.getTask().getRestart().getCondition() == RestartPolicy.RestartCondition.NONE) {
+            return stop(tasks, "stops and is not restarted, because its restart condition is none");
+        }
+        if (tasks.stream().anyMatch(rules::waitsForNode)) {
+            return Optional.of("stops on the node, and waits there with its volume");
+        }
+        if (unplaced.stream().anyMatch(task -> rules.movesData(task, nodeId))) {
+            return blocks("no other node can take the task and its data");
+        }
+        if (spec.hasReplicated() && tasks.stream().anyMatch(rules::needsData)) {
+            return check.startObstacle(service, /* draining= */ true, now)
+                    .filter(any -> unplaced.isEmpty())
+                    .flatMap(DrainPlan::blocks)
+                    .or(() -> stop(
+                            check.unmetCondition(service, /* draining= */ false, now)
+                                            .isPresent()
+                                    ? tasks
+                                    : unplaced,
+                            WAITS_FOR_VOLUME));
+        }
+        if (unplaced.size() == tasks.size() && !runsElsewhere(service)) {
+            return stop(tasks, "stops until the node returns, because no other node can run it");
+        }
+        return spec.hasReplicated() ? move(service, tasks, unplaced) : Optional.empty();
+    }
+
+    private Optional<String> move(Service service, List<Task> tasks, List<Task> unplaced) {
+        ServiceSpec spec = service.getSpec();
+        Optional<String> condition = check.unmetCondition(service, /* draining= */ false, now);
+        if (condition.isPresent()) {
+            return check.unmetCondition(service, /* draining= */ true, now)
+                    .flatMap(DrainPlan::blocks)
+                    .or(() -> stop(tasks, "can stop, because " + condition.get()));
+        }
+        if (!unplaced.isEmpty()) {
+            return stop(
+                    lacksRoom ? tasks : unplaced,
+                    "loses " + unplaced.size()
+                            + " of its tasks until the node returns, because no other node has room");
+        }
+        // The order in which the replacements take the room is not predictable.
+        if (lacksRoom && ReplacementCheck.competesForRoom(spec)) {
+            return stop(tasks, "can lose tasks, if other services take the remaining room first");
+        }
+        ReplacementCheck.Turn turn = check.nextToDrain(service, tasks, /* nodesSettled= */ true, now);
+        return turn.obstacle()
+                .flatMap(DrainPlan::blocks)
+                .or(() -> Optional.of("stops until its replacement runs, because its update order is stop-first")
+                        .filter(any -> turn.mayStop().size() == tasks.size() && !runsElsewhere(service)))
+                .filter(any -> !ServiceDefaults.startsFirst(spec.getUpdate(), spec));
+    }
+
+    private static Optional<String> blocks(String reason) {
+        return Optional.of("can block the drain, because " + reason);
+    }
+
+    /** Ends the tasks in the copy, so that the start conditions of other services reflect that. */
+    private Optional<String> stop(List<Task> tasks, String effect) {
+        for (Task task : tasks) {
+            state.update(task.toBuilder()
+                    .setDesiredState(TaskState.SHUTDOWN)
+                    .setStatus(TaskStatus.newBuilder().setState(TaskState.SHUTDOWN))
+                    .build());
+        }
+        return Optional.of(effect);
+    }
+
+    private boolean runsElsewhere(Service service) {
+        return state.tasks().ofService(service.getId()).stream()
+                .anyMatch(task -> VolumeUse.isActive(task)
+                        && task.getStatus().getState() == TaskState.RUNNING
+                        && !task.getNodeId().equals(nodeId)
+                        && state.nodes()
+                                .get(task.getNodeId())
+                                .filter(other -> other.getStatus().getState() != NodeStatus.State.DOWN)
+                                .isPresent());
+    }
+}
