@@ -60,6 +60,11 @@ final class FakeVolumeNodes implements NodeRequestBroker {
     }
 
     private List<FromNode.Builder> handle(String node, ReachRequest request) {
+        if (request.hasImagePull()) {
+            FromNode.Builder pulled = FromNode.newBuilder();
+            pulled.getImagePullBuilder();
+            return List.of(pulled);
+        }
         if (request.hasVolumeQuery()) {
             if (request.getVolumeQuery().getMark() == VolumeQuery.Mark.OUTDATED) {
                 markers.put(
