@@ -239,9 +239,9 @@ class VolumeSchedulingTest extends SchedulerFixture {
         String task = replace(old);
 
         assertThat(status(task).getErr())
-                .isEqualTo(
-                        "the data of volume data is on node host-a, which is down;"
-                                + " the task starts when the host returns; to start without the data, run \"volume update data --start-empty\"");
+                .isEqualTo("the data of volume data is on node host-a, which is down;"
+                        + " the task starts when the host returns; if the host has joined as a new node, use \"volume update data --use-node NODE\";"
+                        + " to start without the data, run \"volume update data --start-empty\"");
         state("a", NodeStatus.State.READY);
         assertThat(find(task).getNodeId()).isEqualTo("a");
         assertThat(find(task).getVolumeWarning()).isEmpty();

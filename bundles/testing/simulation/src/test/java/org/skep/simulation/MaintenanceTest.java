@@ -199,8 +199,12 @@ class MaintenanceTest {
         assertThat(world.log).filteredOn(line -> line.contains("starts: job")).hasSize(starts);
     }
 
-    @Test
-    void dataIsFoundOnHostThatHasJoinedAgain() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void volumeIsFoundOnHostThatHasJoinedAgain(boolean hasData) {
+        if (!hasData) {
+            first.dataObserver = (container, volume, data) -> {};
+        }
         createOnFirstHost("db", VOLUME);
 
         new Faults(world).rejoin(first, /* removesOldNode= */ false);

@@ -21,6 +21,7 @@ final class Observations implements ContainerObserver, DataObserver {
     final Set<String> crashedSlots = new HashSet<>();
     Runnable afterStop = () -> {};
 
+    /** The IDs of the services that have had a working task. */
     final Set<String> everWorked = new TreeSet<>();
 
     /** The services whose last working task Skep has stopped since {@link #reset}. */
@@ -48,7 +49,7 @@ final class Observations implements ContainerObserver, DataObserver {
     public void started(Container container) {
         world.log("    starts: " + container);
         if (!container.isFinite()) {
-            everWorked.add(container.service());
+            everWorked.add(container.task.serviceId());
         }
     }
 

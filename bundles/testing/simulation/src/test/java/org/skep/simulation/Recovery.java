@@ -8,13 +8,14 @@ import org.skep.protocol.NodeSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
+import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.store.volume.VolumeUse;
 
 /** Checks that each service that has worked works again after the faults have ended. */
 record Recovery(World world) {
 
-    /** Longer than the longest delay of a restart. */
-    private static final int MAX_SECONDS = 420;
+    /** A task that was rejected during the longest restart delay is followed by another such delay. */
+    private static final int MAX_SECONDS = 660;
 
     private static final int RECONNECT_SECONDS = 45;
     private static final Pattern COMMAND = Pattern.compile("run \"([^\"]+)\"");
@@ -38,7 +39,7 @@ record Recovery(World world) {
                         "a service runs again when the faults have ended",
                         Names.of(service) + " "
                                 + activeTasks(service)
-                                        .map(task -> task.getStatus().getErr())
+                                        .map(task -> task.getStatus().getState() + " " + SlotHealthRules.reason(task))
                                         .toList()));
     }
 
@@ -51,9 +52,8 @@ record Recovery(World world) {
 
     private void followAdvice(Service service) {
         advice(service).findFirst().ifPresent(command -> {
-            boolean hasData = world.observed.everWorked.contains(Names.of(service));
             world.require(
-                    !hasData || !command.matches("volume (restore|snapshots).*|.*--start-empty"),
+                    !command.matches("volume (restore|snapshots).*|.*--start-empty"),
                     "the first advice keeps existing data",
                     command);
             boolean accepted = world.hosts.stream()
@@ -63,7 +63,8 @@ record Recovery(World world) {
             world.time.advance(20);
             // No node may be suitable for a command that lets the user choose the node.
             world.require(
-                    command.contains("NODE") || accepted && advice(service).noneMatch(command::equals),
+                    command.contains("NODE")
+                            || accepted && advice(service).limit(1).noneMatch(command::equals),
                     "the named command works",
                     command);
         });
@@ -71,7 +72,7 @@ record Recovery(World world) {
 
     private List<Service> findMissing() {
         return world.services().stream()
-                .filter(service -> world.observed.everWorked.contains(Names.of(service))
+                .filter(service -> world.observed.everWorked.contains(service.getId())
                         && world.working(Names.of(service)).isEmpty()
                         && mustRun(service))
                 .toList();

@@ -330,13 +330,14 @@ public final class DataPlacement {
         String name = Names.of(volume);
         String where = "the data of volume " + name + " is on node " + VolumeLocations.nodeName(location);
         RecoveryAdvice advice = new RecoveryAdvice(volume);
+        String rejoined = "if the host has joined as a new node, use \"volume update " + name + " --use-node NODE\"; ";
         Optional<NodeInfo> info = index.get(location.getNodeId());
         if (info.isEmpty()) {
-            return where + ", which was removed; if the host still exists, join it again; " + advice.all();
+            return where + ", which was removed; if the host still exists, join it again; " + rejoined + advice.all();
         }
         Node node = info.get().node();
         if (node.getStatus().getState() != NodeStatus.State.READY) {
-            return where + ", which is down; the task starts when the host returns; " + advice.all();
+            return where + ", which is down; the task starts when the host returns; " + rejoined + advice.all();
         }
         if (VolumeLocations.isMoving(volume)) {
             return where + ", and is being moved";

@@ -4,7 +4,7 @@ package org.skep.simulation.host;
 public interface DataObserver {
     void mounted(Container container, String volume, Data data);
 
-    void restored(String volume, Data data);
+    default void restored(String volume, Data data) {}
 
     /** @param current the data whose backup has applied the retention */
     default void expired(Data snapshot, Data current) {}

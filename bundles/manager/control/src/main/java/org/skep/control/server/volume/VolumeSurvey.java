@@ -112,7 +112,7 @@ public final class VolumeSurvey {
                 .filter(found -> Times.instant(found.getMeta().getCreatedAt()).isAfter(earliestJoin))
                 .filter(found -> VolumeLocations.find(volume, found.getId()).isEmpty())
                 .findFirst();
-        if (node.isPresent() && query(node.get(), volume, false).getHasContent()) {
+        if (node.isPresent() && isSameVolume(location, query(node.get(), volume, false))) {
             change(
                     volume,
                     location,
@@ -124,6 +124,11 @@ public final class VolumeSurvey {
                                             .setNodeId(node.get().getId())
                                             .build()));
         }
+    }
+
+    /** An empty volume on another host with the same name must not replace the data. */
+    private static boolean isSameVolume(VolumeLocation location, VolumeData found) {
+        return found.getHasContent() || VolumeLocations.isSameDirectory(location.getData(), found);
     }
 
     private VolumeData query(Node node, Volume volume, boolean measure) throws InterruptedException {
