@@ -104,6 +104,12 @@ public final class SpecsInUse {
                         && execution.stream().allMatch(task -> task.getStatus().getState() == TaskState.COMPLETE);
     }
 
+    /** Whether an update or a rollback is in progress. */
+    public static boolean isUpdating(Service service) {
+        UpdateState state = service.getUpdateStatus().getState();
+        return state == UpdateState.UPDATING || state == UpdateState.ROLLBACK_STARTED;
+    }
+
     public static boolean isRollback(UpdateState state) {
         return switch (state) {
             case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED -> true;

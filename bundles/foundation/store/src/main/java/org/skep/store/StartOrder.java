@@ -19,6 +19,7 @@ import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.StaleStatus;
+import org.skep.store.volume.VolumeUse;
 
 /**
  * Evaluates service dependencies ({@code depends_on}). The result is derived from the store, so the order also applies
@@ -82,7 +83,7 @@ public record StartOrder(View view) {
      */
     private boolean isUp(Task task, TaskState minState, Service service) {
         TaskState state = task.getStatus().getState();
-        return isActive(task)
+        return VolumeUse.isActive(task)
                 && state.getNumber() >= minState.getNumber()
                 && state.getNumber() <= TaskState.RUNNING_VALUE
                 && (isUpToDate(task, service) || isPaused(service))
@@ -91,10 +92,6 @@ public record StartOrder(View view) {
                         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY)
                         .filter(node -> !StaleStatus.test(task, node))
                         .isPresent();
-    }
-
-    private static boolean isActive(Task task) {
-        return task.getDesiredState().getNumber() <= TaskState.COMPLETE_VALUE;
     }
 
     private static boolean isPaused(Service service) {
@@ -117,7 +114,7 @@ public record StartOrder(View view) {
 
     /** Returns whether a service's tasks have exited and none of them will run again. */
     private static boolean hasFinished(Collection<Task> tasks) {
-        return tasks.stream().noneMatch(task -> isActive(task) && !completed(task))
+        return tasks.stream().noneMatch(task -> VolumeUse.isActive(task) && !completed(task))
                 && tasks.stream().map(task -> task.getStatus().getState()).anyMatch(EXITED::contains);
     }
 

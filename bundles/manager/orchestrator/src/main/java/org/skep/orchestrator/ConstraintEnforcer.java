@@ -19,6 +19,7 @@ import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.StockEngine;
 import org.skep.store.Change;
 import org.skep.store.Kind;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
@@ -122,7 +123,7 @@ final class ConstraintEnforcer implements Reconciler {
      * violate the new constraints.
      */
     private static boolean awaitsUpdate(Service service) {
-        return UpdateStates.isInProgress(service) || UpdateStates.isPaused(service) || UpdateHolds.isHeld(service);
+        return SpecsInUse.isUpdating(service) || UpdateStates.isPaused(service) || UpdateHolds.isHeld(service);
     }
 
     private Task toRejected(Task task) {

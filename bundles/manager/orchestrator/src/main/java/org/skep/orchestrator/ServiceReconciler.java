@@ -17,7 +17,6 @@ import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.replicated.ReplicatedOrchestrator;
-import org.skep.orchestrator.update.UpdateStates;
 import org.skep.orchestrator.update.UpdateSupervisor;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
@@ -30,6 +29,7 @@ import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.store.Change;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Store;
 import org.skep.store.TableIndex;
 import org.skep.store.View;
@@ -134,7 +134,7 @@ final class ServiceReconciler implements Reconciler {
             // The scheduler has rejected the task, or has now found a node.
             view.services()
                     .get(after.getServiceId())
-                    .filter(UpdateStates::isInProgress)
+                    .filter(SpecsInUse::isUpdating)
                     .ifPresent(service -> dirty.add(service, after));
         }
     }
@@ -144,7 +144,7 @@ final class ServiceReconciler implements Reconciler {
      * replacements depend on that event; ignoring it otherwise avoids reconciling thousands of slots on scale-up.
      */
     private static boolean waitsForRunningTasks(Service service) {
-        return UpdateStates.isInProgress(service) || startsFirst(service.getSpec());
+        return SpecsInUse.isUpdating(service) || startsFirst(service.getSpec());
     }
 
     private static boolean startsFirst(ServiceSpec spec) {
@@ -266,7 +266,7 @@ final class ServiceReconciler implements Reconciler {
         if (plan.isIncomplete()) {
             dirty.add(service.getId());
         }
-        return !UpdateStates.isInProgress(service) || updater.advance(service, slots);
+        return !SpecsInUse.isUpdating(service) || updater.advance(service, slots);
     }
 
     /**

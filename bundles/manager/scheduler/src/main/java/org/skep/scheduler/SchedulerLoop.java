@@ -12,7 +12,6 @@ import org.skep.api.scheduling.PlacementStrategy;
 import org.skep.protocol.Node;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.Volume;
 import org.skep.protocol.placement.InvalidConstraintException;
 import org.skep.scheduler.index.NodeIndex;
@@ -21,6 +20,7 @@ import org.skep.scheduler.selection.NodeSelector;
 import org.skep.scheduler.strategy.StrategyException;
 import org.skep.scheduler.strategy.StrategyRegistry;
 import org.skep.store.Change;
+import org.skep.store.SpecsInUse;
 import org.skep.store.StartOrder;
 import org.skep.store.Store;
 import org.skep.store.View;
@@ -199,9 +199,7 @@ final class SchedulerLoop implements Reconciler {
         // The room that an update has freed belongs to the replacement, not to a task that has waited longer.
         groups.sort(Comparator.comparing(group -> view.services()
                 .get(group.groupKey().key().id())
-                .map(service -> service.getUpdateStatus().getState())
-                .filter(state -> state == UpdateStatus.UpdateState.UPDATING
-                        || state == UpdateStatus.UpdateState.ROLLBACK_STARTED)
+                .filter(SpecsInUse::isUpdating)
                 .isEmpty()));
         for (PendingGroup group : groups) {
             if (!group.blocked()) {

@@ -10,10 +10,10 @@ import org.skep.protocol.Names;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
-import org.skep.protocol.UpdateStatus;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
+import org.skep.store.SpecsInUse;
 
 /** Runs one command on a swarm at rest, and compares what works before and after the command. */
 final class Operation {
@@ -45,12 +45,7 @@ final class Operation {
                                 && (world.node(host).getAvailability() != NodeSpec.Availability.DRAIN
                                         || host.working().isEmpty()))
                 && world.hosts.stream().flatMap(host -> host.working().stream()).noneMatch(Container::isFinite)
-                && world.services().stream().noneMatch(Operation::isUpdating);
-    }
-
-    static boolean isUpdating(Service service) {
-        UpdateStatus.UpdateState state = service.getUpdateStatus().getState();
-        return state == UpdateStatus.UpdateState.UPDATING || state == UpdateStatus.UpdateState.ROLLBACK_STARTED;
+                && world.services().stream().noneMatch(SpecsInUse::isUpdating);
     }
 
     private void require(boolean holds, String rule, Object subject) {

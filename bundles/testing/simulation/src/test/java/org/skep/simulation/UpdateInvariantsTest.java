@@ -15,6 +15,7 @@ import org.skep.api.SkepException;
 import org.skep.protocol.UpdateStatus;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
+import org.skep.store.SpecsInUse;
 
 /** Checks the availability during rolling updates at every moment, with slow starts, elections and a failing store. */
 class UpdateInvariantsTest {
@@ -117,7 +118,7 @@ class UpdateInvariantsTest {
     /** @param electionInterval the number of ticks between elections; 0 for none */
     private void finishUpdate(int electionInterval) {
         for (int tick = 1;
-                tick < MAX_TICKS && Operation.isUpdating(world.services().get(0));
+                tick < MAX_TICKS && SpecsInUse.isUpdating(world.services().get(0));
                 tick++) {
             ticks(1);
             if (electionInterval > 0 && tick % electionInterval == 0) {

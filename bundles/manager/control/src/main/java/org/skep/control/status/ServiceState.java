@@ -100,7 +100,7 @@ public record ServiceState(
 
     private static long total(Service service, List<SlotStatus> slots) {
         ServiceSpec spec = service.getSpec();
-        boolean updating = isUpdating(service);
+        boolean updating = SpecsInUse.isUpdating(service);
         return switch (spec.getModeCase()) {
             case REPLICATED -> spec.getReplicated().getReplicas();
             case REPLICATED_JOB -> spec.getReplicatedJob().getTotalCompletions();
@@ -170,12 +170,7 @@ public record ServiceState(
 
     /** Whether an update or a rollback is in progress. */
     public boolean updating() {
-        return isUpdating(service);
-    }
-
-    private static boolean isUpdating(Service service) {
-        UpdateStatus.UpdateState state = service.getUpdateStatus().getState();
-        return state == UpdateStatus.UpdateState.UPDATING || state == UpdateStatus.UpdateState.ROLLBACK_STARTED;
+        return SpecsInUse.isUpdating(service);
     }
 
     /** Whether an update with canaries or checks is in progress. A check can fail the update until its end. */

@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import org.skep.orchestrator.plan.DirtyServices;
 import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.TaskStates;
-import org.skep.orchestrator.update.UpdateStates;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.Service;
@@ -17,6 +16,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.store.Change;
 import org.skep.store.Kind;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.loop.Batches;
@@ -90,8 +90,8 @@ public final class TaskReaper implements Reconciler {
     private static boolean updateEnded(Change change) {
         return change.before() != null
                 && change.after() != null
-                && UpdateStates.isInProgress((Service) change.before())
-                && !UpdateStates.isInProgress((Service) change.after());
+                && SpecsInUse.isUpdating((Service) change.before())
+                && !SpecsInUse.isUpdating((Service) change.after());
     }
 
     private static boolean historyLimitChanged(Change change) {
@@ -137,7 +137,7 @@ public final class TaskReaper implements Reconciler {
     private static List<String> excessHistory(DirtyServices.DirtyService entry, View view) {
         Service service = view.services().get(entry.serviceId()).orElse(null);
         // The progress of an update is derived from the update's tasks, so keep those tasks until the update ends.
-        if (service == null || UpdateStates.isInProgress(service)) {
+        if (service == null || SpecsInUse.isUpdating(service)) {
             return List.of();
         }
         Collection<Slot> slots = entry.allSlots()

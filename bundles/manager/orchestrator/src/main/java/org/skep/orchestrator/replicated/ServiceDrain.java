@@ -14,7 +14,6 @@ import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.RestartSupervisor;
 import org.skep.orchestrator.update.PendingImages;
 import org.skep.orchestrator.update.UpdateSettings;
-import org.skep.orchestrator.update.UpdateStates;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
@@ -110,7 +109,7 @@ final class ServiceDrain {
         Service revision = SpecsInUse.revisionOf(task, service);
         return unschedulable.stream().anyMatch(other -> other.getSpecVersion().equals(revision.getSpecVersion()))
                 && replacements(task).allMatch(unschedulable::contains)
-                && !(UpdateStates.isInProgress(service)
+                && !(SpecsInUse.isUpdating(service)
                         && Outdated.test(task, revision, plan.view().nodes()::get));
     }
 

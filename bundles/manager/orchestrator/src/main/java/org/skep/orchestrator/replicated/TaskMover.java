@@ -16,7 +16,6 @@ import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskFactory;
 import org.skep.orchestrator.plan.TaskStates;
-import org.skep.orchestrator.update.UpdateStates;
 import org.skep.protocol.DrainFailure;
 import org.skep.protocol.Relocation;
 import org.skep.protocol.Service;
@@ -151,7 +150,7 @@ public final class TaskMover implements Reconciler {
                 toFinish.add(move);
             } else if (move.isStarted()) {
                 inProgress += move.isDrain() ? 0 : 1;
-            } else if (!UpdateStates.isInProgress(move.service())) {
+            } else if (!SpecsInUse.isUpdating(move.service())) {
                 queued.add(move);
             }
         }

@@ -15,6 +15,7 @@ import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateImage;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.UpdateStatus.UpdateState;
+import org.skep.store.SpecsInUse;
 
 /**
  * Reads and changes the update status of a service. The Control API sets the status when an update or rollback is
@@ -22,17 +23,12 @@ import org.skep.protocol.UpdateStatus.UpdateState;
  */
 public final class UpdateStates {
 
-    private static final Set<UpdateState> IN_PROGRESS = Set.of(UpdateState.UPDATING, UpdateState.ROLLBACK_STARTED);
     private static final Set<UpdateState> PAUSED = Set.of(UpdateState.PAUSED, UpdateState.ROLLBACK_PAUSED);
 
     private static final String IN_PROGRESS_MESSAGE = "update in progress";
     private static final String STOPS_FIRST_NOTE = "; old tasks stop first where new ones fit on no other node";
 
     private UpdateStates() {}
-
-    public static boolean isInProgress(Service service) {
-        return IN_PROGRESS.contains(service.getUpdateStatus().getState());
-    }
 
     public static boolean isPaused(Service service) {
         return PAUSED.contains(service.getUpdateStatus().getState());
@@ -111,7 +107,8 @@ public final class UpdateStates {
 
     /** Also pauses a new service, which has no update in progress, so that the failure is reported in the same way. */
     static Service pausedByPreStart(Service service, Task failed, Instant now) {
-        return pausedWithReason(isInProgress(service) ? service : started(service, now), describeFailure(failed));
+        return pausedWithReason(
+                SpecsInUse.isUpdating(service) ? service : started(service, now), describeFailure(failed));
     }
 
     /**

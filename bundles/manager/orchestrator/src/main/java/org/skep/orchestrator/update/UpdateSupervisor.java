@@ -26,6 +26,7 @@ import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateImage;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.store.Revisions;
+import org.skep.store.SpecsInUse;
 import org.skep.store.StartOrder;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
@@ -85,7 +86,7 @@ public final class UpdateSupervisor {
         if (store.view()
                 .services()
                 .get(serviceId)
-                .filter(UpdateStates::isInProgress)
+                .filter(SpecsInUse::isUpdating)
                 .isEmpty()) {
             images.cancel(serviceId);
             checkedImages.remove(serviceId);
@@ -123,7 +124,7 @@ public final class UpdateSupervisor {
             return;
         }
         ServicePlan plan = new ServicePlan(store.view(), service, timers.now());
-        if (UpdateStates.isInProgress(service)) {
+        if (SpecsInUse.isUpdating(service)) {
             UpdateProgress progress = new UpdateProgress(plan, mode);
             inProgress.put(service.getId(), progress);
             step(progress);

@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 import org.skep.orchestrator.plan.RestartRules;
 import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.TaskStates;
-import org.skep.orchestrator.update.UpdateStates;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
@@ -16,6 +15,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.upgrade.Upgrade;
 import org.skep.store.Consensus;
 import org.skep.store.Quorum;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Finds the conditions that block the next step of an upgrade. */
@@ -114,7 +114,7 @@ record UpgradeHealth(View view, Upgrade upgrade, Consensus.Status raftStatus) {
     private static Optional<String> describeMissingTasks(View view, Service service) {
         boolean longRunning =
                 service.getSpec().hasReplicated() || service.getSpec().hasGlobal();
-        if (!longRunning || service.getPendingDelete() || UpdateStates.isInProgress(service)) {
+        if (!longRunning || service.getPendingDelete() || SpecsInUse.isUpdating(service)) {
             return Optional.empty();
         }
         Collection<Slot> slots = Slot.of(service, view).values();

@@ -1,12 +1,12 @@
 package org.skep.control.server.service;
 
-import java.util.Set;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskPorts;
 import org.skep.protocol.UpdateStatus.UpdateState;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /**
@@ -14,8 +14,6 @@ import org.skep.store.View;
  * a specification means that the service is stopped.
  */
 public final class ServiceSpecUpdater {
-
-    private static final Set<UpdateState> IN_PROGRESS = Set.of(UpdateState.UPDATING, UpdateState.ROLLBACK_STARTED);
 
     private ServiceSpecUpdater() {}
 
@@ -47,7 +45,7 @@ public final class ServiceSpecUpdater {
      * the update, because no tasks remain to update.
      */
     static boolean keepsUpdateRunning(Service service, ServiceSpec next) {
-        return IN_PROGRESS.contains(service.getUpdateStatus().getState())
+        return SpecsInUse.isUpdating(service)
                 && !next.getReplicated().getResting()
                 && !tasksDiffer(service.getSpec(), next);
     }
