@@ -30,7 +30,8 @@ public record Reboot(
     /** @param losesQuorum whether the admin has accepted that the swarm has no quorum while the node is down */
     public record Step(String nodeId, String hostname, boolean losesQuorum) {}
 
-    /** @param workingSlots the number of working slots of each service that had a task on the node, by its ID
+    /**
+     * @param workingSlots the number of working slots of each service that had a task on the node, by its ID
      * @param errors the keys of the errors that {@code doctor} reported
      */
     public record Before(
