@@ -23,6 +23,7 @@ import org.skep.api.runtime.LogOptions;
 import org.skep.api.runtime.NetworkConnection;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskController;
+import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
 import org.skep.api.testing.RecordingSink;
 import org.skep.api.testing.Requires;
@@ -91,6 +92,28 @@ class EngineRestartTest {
         }
     }
 
+    @Test
+    void distinguishesExitsThatNoDriverHasObserved() throws Exception {
+        try (PrivateEngine engine = new PrivateEngine();
+                Driver driver = new Driver(engine)) {
+            TaskDescription interrupted = driver.runUnobserved();
+            engine.stop();
+            engine.start();
+            TaskDescription stopped = driver.runUnobserved();
+            driver.client.stopContainerCmd(stopped.name()).exec();
+            TaskDescription finished = driver.runUnobserved();
+            driver.client.killContainerCmd(finished.name()).withSignal("USR1").exec();
+            driver.client.waitContainerCmd(finished.name()).start().awaitStatusCode();
+
+            for (TaskDescription task : List.of(interrupted, stopped, finished)) {
+                TaskController adopted = driver.runtime.controller(task);
+                driver.tasks.add(adopted);
+                assertThat(adopted.adopt()).isTrue();
+                assertThat(exit(adopted)).isEqualTo(new TaskExit(0, "", !task.equals(finished)));
+            }
+        }
+    }
+
     private static TaskExit exit(TaskController task) throws Exception {
         return task.exited().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
@@ -106,10 +129,28 @@ class EngineRestartTest {
             runtime = DockerRuntime.of(client, engine.address(), Optional.of(new SwarmMembership(NODE, "cluster")));
         }
 
-        TaskController run(String script) throws InterruptedException {
-            TaskController task = runtime.controller(TaskBuilder.shell(script)
+        TaskDescription runUnobserved() throws Exception {
+            TaskDescription description = describe("trap 'exit 0' TERM USR1; echo up; while :; do sleep 0.1; done");
+            TaskController task = run(description);
+            RecordingSink log = new RecordingSink();
+            task.logs(new LogOptions(true, -1, Instant.MIN, true, true), log);
+            eventually("the trap is set", () -> log.texts().contains("up"));
+            task.close();
+            return description;
+        }
+
+        private static TaskDescription describe(String script) {
+            return TaskBuilder.shell(script)
                     .networks(new NetworkConnection("none", List.of(), List.of()))
-                    .on(NODE));
+                    .on(NODE);
+        }
+
+        TaskController run(String script) throws InterruptedException {
+            return run(describe(script));
+        }
+
+        private TaskController run(TaskDescription description) throws InterruptedException {
+            TaskController task = runtime.controller(description);
             tasks.add(task);
             task.prepare();
             task.start();

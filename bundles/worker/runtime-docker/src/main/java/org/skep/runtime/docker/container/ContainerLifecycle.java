@@ -2,6 +2,7 @@ package org.skep.runtime.docker.container;
 
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.Event;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -165,6 +166,13 @@ public final class ContainerLifecycle {
 
     /** Records a container that was started in this daemon run or an earlier one. */
     void onAdopted(ContainerSnapshot container) {
+        if (container.hasEnded() && container.exitCode() == 0) {
+            // An engine that shuts down signals its containers, and loses those events.
+            signalled = new PastEvents(engine)
+                    .of(container)
+                    .map(this::findLastStopSignal)
+                    .orElse(Optional.of(container.endedAt()));
+        }
         started = true;
         update(container);
     }
@@ -235,11 +243,22 @@ public final class ContainerLifecycle {
      * signal counts.
      */
     public void signalled(String signalNumber) {
-        if (!isAwaitingResume()
-                && (STOP_SIGNALS.contains(signalNumber)
-                        || !task.container().stopSignal().isEmpty())) {
+        if (!isAwaitingResume() && mayStop(signalNumber)) {
             signalled = Optional.of(Instant.now());
         }
+    }
+
+    private boolean mayStop(String signalNumber) {
+        return STOP_SIGNALS.contains(signalNumber)
+                || !task.container().stopSignal().isEmpty();
+    }
+
+    private Optional<Instant> findLastStopSignal(List<Event> events) {
+        return events.stream()
+                .filter(event -> "kill".equals(event.getAction())
+                        && mayStop(event.getActor().getAttributes().getOrDefault("signal", "")))
+                .map(event -> Instant.ofEpochSecond(event.getTime()))
+                .max(Instant::compareTo);
     }
 
     /** @param time the time of the event by the engine's clock */

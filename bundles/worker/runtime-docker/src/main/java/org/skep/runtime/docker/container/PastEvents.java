@@ -1,0 +1,55 @@
+package org.skep.runtime.docker.container;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.async.ResultCallback;
+import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.model.Event;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.skep.runtime.docker.client.EngineErrors;
+import org.skep.runtime.docker.client.EngineGateway;
+
+/** Reads the events that the engine keeps in memory, to explain an exit that happened while skepd was stopped. */
+record PastEvents(EngineGateway engine) {
+    private static final int KEPT_EVENTS = 256;
+    private static final long TIMEOUT_SECONDS = 5;
+
+    /** Returns the container's remaining events, or empty if the engine has lost them in a restart. */
+    Optional<List<Event>> of(ContainerSnapshot container) {
+        List<Event> events = new CopyOnWriteArrayList<>();
+        ResultCallback.Adapter<Event> reader = new ResultCallback.Adapter<>() {
+            @Override
+            public void onNext(Event event) {
+                events.add(event);
+            }
+        };
+        boolean complete = false;
+        try {
+            complete = engine.call(DockerClient::eventsCmd)
+                    .withSince(format(container.startedAt()))
+                    .withUntil(format(Instant.now()))
+                    .exec(reader)
+                    .awaitCompletion(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (DockerException e) {
+            // A proxy in front of the engine may forbid the request, which proves no restart.
+            return Optional.of(List.of());
+        } catch (RuntimeException e) {
+            throw engine.unavailable(EngineErrors.toLine(e), e);
+        }
+        List<Event> own = events.stream()
+                .filter(event -> event.getActor() != null
+                        && container.id().equals(event.getActor().getId()))
+                .toList();
+        return complete && own.isEmpty() && events.size() < KEPT_EVENTS ? Optional.empty() : Optional.of(own);
+    }
+
+    private static String format(Instant time) {
+        return String.format(Locale.ROOT, "%d.%09d", Math.max(1, time.getEpochSecond()), time.getNano());
+    }
+}
