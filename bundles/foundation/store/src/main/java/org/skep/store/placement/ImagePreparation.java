@@ -15,6 +15,7 @@ import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
+import org.skep.protocol.NodeStatus;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
@@ -30,6 +31,7 @@ import org.skep.store.volume.VolumeUse;
  */
 public final class ImagePreparation implements AutoCloseable {
     public static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final int MAX_ATTEMPTS = 20;
     /** If no task can stay on its node, the scheduler gets at least this choice. */
     private static final int MIN_NEW_NODES = 3;
 
@@ -47,6 +49,7 @@ public final class ImagePreparation implements AutoCloseable {
     private final Set<String> selected = new HashSet<>();
     private final Set<String> withImage = new HashSet<>();
     private final Map<String, NodePull> pulls = new HashMap<>();
+    private final Map<String, Integer> attempts = new HashMap<>();
 
     public ImagePreparation(NodeRequestBroker broker, ServiceSpec spec, List<Task> oldTasks, Instant start) {
         this.broker = broker;
@@ -139,12 +142,19 @@ public final class ImagePreparation implements AutoCloseable {
                         id, any -> NodePull.start(broker, id, RegistryAuthInjector.pullRequest(spec.getTask(), view)))
                 .result();
 
-        if (pulled.filter(NodePull.Result::temporary).isPresent() && (oldNodes.contains(id) || !hasChoice)) {
+        if (pulled.filter(NodePull.Result::temporary).isPresent()
+                && (oldNodes.contains(id) || !hasChoice && hasAttemptsLeft(node))) {
             pulls.remove(id).cancel();
             return Optional.empty();
         }
         pulled.filter(found -> found.error().isEmpty()).ifPresent(found -> withImage.add(id));
         return pulled.map(NodePull.Result::error);
+    }
+
+    /** After an election, a node needs some time and several attempts to connect to the new leader. */
+    private boolean hasAttemptsLeft(Node node) {
+        return node.getStatus().getState() == NodeStatus.State.UNKNOWN
+                || attempts.merge(node.getId(), 1, Integer::sum) < MAX_ATTEMPTS;
     }
 
     /** The scheduler considers spread preferences, data and room before it considers the image. */
