@@ -363,6 +363,7 @@ class StubEngineTest {
         answer(
                 200,
                 container("exited", description).replace("\"ExitCode\": 3", "\"ExitCode\": 0, \"OOMKilled\": true"));
+        answer("/v1.45/events", () -> died(description, 0, "2026-01-01T00:01:00Z"));
         TaskController task = withoutEvents(description);
         assertThat(task.adopt()).isTrue();
         assertThat(task.exited().toCompletableFuture().get(60, TimeUnit.SECONDS))
