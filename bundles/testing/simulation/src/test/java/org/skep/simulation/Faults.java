@@ -7,7 +7,7 @@ import org.skep.simulation.host.Host;
 /** Generates the faults of hosts, programs and the leader. */
 record Faults(World world) {
 
-    /** Changes what later starts and pulls do. Nothing that runs is affected. */
+    /** Changes what later starts and pulls do, until {@link #endAll}. */
     void prepare(Dice dice) {
         List<Host> hosts = dice.pick(List.of(world.hosts, List.of(dice.pick(world.hosts))));
         List<String> names = hosts.stream().map(host -> host.name).toList();
@@ -17,10 +17,19 @@ record Faults(World world) {
         } else if (dice.random().nextBoolean() || world.services().isEmpty()) {
             world.log(names + " cannot reach the registry");
             hosts.forEach(host -> host.reachesRegistry = false);
+            if (dice.uses("removed images")) {
+                world.log(names + " lose their images");
+                hosts.forEach(Host::removeImages);
+            }
         } else {
             String service = Names.of(dice.pick(world.services()));
             world.log(service + " cannot start on " + names);
             hosts.forEach(host -> host.failingServices.add(service));
+            if (dice.uses("crash loops")) {
+                world.log(service + " crashes");
+                world.working(service).forEach(container -> container.end(1));
+                world.time.advance(1);
+            }
         }
     }
 

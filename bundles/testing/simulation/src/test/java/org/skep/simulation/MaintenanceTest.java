@@ -227,8 +227,7 @@ class MaintenanceTest {
         createOnFirstHost("queue", "--replicas 1");
         createOnFirstHost("db", VOLUME + " --depends-on queue:healthy");
         run("volume backup --target offsite data");
-        world.hosts.forEach(host -> host.failingServices.add("queue"));
-        world.working("queue").get(0).end(1);
+        crashFromNowOn("queue");
         world.time.advance(30);
 
         assertFails("volume " + command + " data", "waits until queue");
@@ -312,6 +311,12 @@ class MaintenanceTest {
         createOnFirstHost("db", VOLUME + " --constraint node.hostname==host1");
 
         assertThat(run("node drain --dry-run host1")).contains("service db can block the drain");
+    }
+
+    private void crashFromNowOn(String service) {
+        world.hosts.forEach(host -> host.failingServices.add(service));
+        world.working(service).get(0).end(1);
+        world.time.advance(1);
     }
 
     private void createOnFirstHost(String name, String flags) {

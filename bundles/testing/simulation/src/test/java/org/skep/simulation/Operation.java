@@ -77,8 +77,25 @@ final class Operation {
                     world.workingSlots(service) >= count || planFor(service).contains("not restarted"),
                     "all services run after a successful reboot",
                     service));
+        } else if (host.boots > boots) {
+            world.time.advance(SETTLE_SECONDS);
+            before.forEach((service, count) -> require(
+                    count == 0
+                            || world.workingSlots(service) > 0
+                            || plan.contains("not restarted")
+                            || plan.contains("no other node")
+                            || mayFail(service),
+                    "a reboot stops no service that cannot start again",
+                    service));
         }
         checkPlan();
+    }
+
+    /** Skep cannot predict a failure of the program, or of a dependency that worked before. */
+    private boolean mayFail(String service) {
+        return world.observed.failing.contains(service)
+                || specs.get(service).getDependsOnList().stream()
+                        .anyMatch(other -> before.get(other.getService()) > 0 && mayFail(other.getService()));
     }
 
     /** A volume has the name of its service. */

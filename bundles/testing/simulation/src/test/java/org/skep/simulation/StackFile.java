@@ -28,7 +28,7 @@ final class StackFile {
                     services.get(other).containsKey("command")
                                     && services.get(other).keySet().stream().noneMatch(key -> key.startsWith("x-skep"))
                             ? "service_completed_successfully"
-                            : "service_started");
+                            : dice.oneOf("service_started", "service_healthy"));
         }
         if (dice.uses("jobs")) {
             addJob(keys, dice);

@@ -76,6 +76,11 @@ public final class Host {
         return new MarkerFile(new NodeVolumes(drivers).directory(volume));
     }
 
+    /** Removes the tags, which the engine permits while containers use the images. */
+    public void removeImages() {
+        engine.images.clear();
+    }
+
     public boolean isConnected() {
         return agent.isPresent() && !partitioned;
     }

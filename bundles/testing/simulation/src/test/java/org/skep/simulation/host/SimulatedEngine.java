@@ -18,7 +18,7 @@ final class SimulatedEngine implements RuntimeDriver, NodeRuntime {
 
     final Map<String, Container> containers = new LinkedHashMap<>();
 
-    private final Set<String> images = new HashSet<>();
+    final Set<String> images = new HashSet<>();
     private final Host host;
 
     SimulatedEngine(Host host) {

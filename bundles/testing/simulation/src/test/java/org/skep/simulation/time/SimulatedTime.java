@@ -2,6 +2,8 @@ package org.skep.simulation.time;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +32,7 @@ public final class SimulatedTime implements AutoCloseable {
 
     private final Loop timers = loops.open("simulation");
     final Set<Thread> liveThreads = new HashSet<>();
+    private final Deque<Runnable> queued = new ArrayDeque<>();
     private String threadName = "";
     private BooleanSupplier interrupted = () -> false;
 
@@ -82,7 +85,20 @@ public final class SimulatedTime implements AutoCloseable {
         return threadName.startsWith(prefix);
     }
 
-    void runAs(String name, Runnable work) {
+    /** Work that has begun inside the wait of other work must end first, and could wait for that work forever. */
+    void runInTurn(String name, Runnable work) {
+        queued.add(() -> runAs(name, work));
+        if (queued.size() == 1) {
+            timers.execute(() -> {
+                while (!queued.isEmpty()) {
+                    queued.element().run();
+                    queued.remove();
+                }
+            });
+        }
+    }
+
+    private void runAs(String name, Runnable work) {
         String outer = threadName;
         threadName = name;
         try {
@@ -95,9 +111,9 @@ public final class SimulatedTime implements AutoCloseable {
     /** Runs the thread's work soon, without starting the thread. */
     void start(Thread thread) {
         liveThreads.add(thread);
-        timers.execute(() -> {
+        runInTurn(thread.getName(), () -> {
             if (!thread.isInterrupted()) {
-                runAs(thread.getName(), () -> runUntil(thread::isInterrupted, thread));
+                runUntil(thread::isInterrupted, thread);
             }
             liveThreads.remove(thread);
         });

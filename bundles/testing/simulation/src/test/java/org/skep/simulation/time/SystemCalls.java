@@ -64,9 +64,7 @@ public final class SystemCalls {
     public static ThreadPoolExecutor pool(String name, int size) {
         return SimulatedTime.current()
                 .map(time -> time.pool(
-                        name.startsWith("skep-plugin-call")
-                                ? Runnable::run
-                                : work -> time.after(0, () -> time.runAs(name, work))))
+                        name.startsWith("skep-plugin-call") ? Runnable::run : work -> time.runInTurn(name, work)))
                 .orElseGet(() -> Threads.pool(name, size));
     }
 
