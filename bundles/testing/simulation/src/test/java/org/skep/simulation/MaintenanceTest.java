@@ -313,6 +313,16 @@ class MaintenanceTest {
         assertThat(run("node drain --dry-run host1")).contains("service db can block the drain");
     }
 
+    @Test
+    void moveWaitsForDependencyThatIsRestarting() {
+        createOnFirstHost("queue", "--replicas 1");
+        createOnFirstHost("db", VOLUME + " --depends-on queue:healthy");
+        crashFromNowOn("queue");
+
+        assertFails("volume move data --to host2", "waits until queue");
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

@@ -92,7 +92,7 @@ public final class ReplacementCheck {
     }
 
     /** A drain does not wait for a dependency that has no node, because the drain may itself be the cause. */
-    Optional<String> unmetCondition(Service service, boolean draining, Instant now) {
+    public Optional<String> unmetCondition(Service service, boolean draining, Instant now) {
         return new StartOrder(view)
                 .obstacle(service.getId())
                 .filter(any ->

@@ -2,6 +2,7 @@ package org.skep.control.server.volume;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.Names;
@@ -45,20 +46,31 @@ public record VolumeMoveValidator(View view) {
     private void requireReplacements(List<Task> tasks, Node node) {
         ReplacementCheck check = new ReplacementCheck(view);
         for (Task task : tasks) {
-            boolean draining =
-                    !task.getNodeId().equals(node.getId()) && new DrainRules(view).isDrained(task.getNodeId());
+
             view.services()
                     .get(task.getServiceId())
                     .flatMap(service -> check.reserveOn(
                                     node,
                                     task,
                                     SpecsInUse.revisionOf(task, service).getSpec())
-                            .or(() -> check.startObstacle(service, draining, Instant.now())
+                            .or(() -> check.startObstacle(service, isDraining(task, node), Instant.now())
                                     .filter(any -> isWorking(task))))
                     .ifPresent(reason -> {
                         throw cannotRestart(task, reason);
                     });
         }
+    }
+
+    private boolean isDraining(Task task, Node destination) {
+        return !task.getNodeId().equals(destination.getId()) && new DrainRules(view).isDrained(task.getNodeId());
+    }
+
+    private boolean waitsForDependency(Task task, Node node) {
+        return view.services()
+                .get(task.getServiceId())
+                .flatMap(service ->
+                        new ReplacementCheck(view).unmetCondition(service, isDraining(task, node), Instant.now()))
+                .isPresent();
     }
 
     private boolean isWorking(Task task) {
@@ -67,7 +79,7 @@ public record VolumeMoveValidator(View view) {
                 && !new VolumeUse(view).mustStop(task);
     }
 
-    /** Has the node pull the images. Call this before the volume's tasks stop to start again on that node. */
+    /** Waits for dependencies and images. Call this before the volume's tasks stop to start again on the node. */
     public static void prepareRestart(Store store, Volume volume, Node node, VolumeNodes nodes)
             throws InterruptedException {
         VolumeUse use = new VolumeUse(store.view());
@@ -81,8 +93,12 @@ public record VolumeMoveValidator(View view) {
             try (ImagePreparation check = new ImagePreparation(nodes.broker(), spec, List.of(task), Instant.now())) {
                 VolumeNodes.Poll<ImagePreparation.Result> poll = timeout -> {
                     View view = store.view();
-                    new VolumeMoveValidator(view)
-                            .requireReplacements(tasks, NodeOperations.findByNameOrId(view, node.getId()));
+                    VolumeMoveValidator current = new VolumeMoveValidator(view);
+                    current.requireReplacements(tasks, NodeOperations.findByNameOrId(view, node.getId()));
+                    if (tasks.stream().anyMatch(each -> current.waitsForDependency(each, node))) {
+                        Thread.sleep(timeout.toMillis());
+                        return Optional.empty();
+                    }
                     return check.await(view, List.of(node), timeout);
                 };
                 String error = nodes.await(node, poll, () -> 0).error();
