@@ -2,6 +2,7 @@ package org.skep.reboot;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +15,10 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.NodeRules;
@@ -25,6 +28,7 @@ import org.skep.protocol.upgrade.UpgradeOrder;
 import org.skep.store.Consensus;
 import org.skep.store.Quorum;
 import org.skep.store.View;
+import org.skep.store.placement.ReplacementCheck;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeLease;
 import org.skep.store.volume.VolumeUse;
@@ -106,6 +110,34 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
         return !NodeRules.isHealthy(node)
                 && !VolumeUse.isActive(task)
                 && now.isAfter(Times.instant(task.getMeta().getUpdatedAt()).plus(gracePeriod));
+    }
+
+    /** Returns the running tasks of each service that has to run again after the reboot. */
+    private Map<Service, List<Task>> workingTasks() {
+        Map<Service, List<Task>> tasks = new TreeMap<>(Comparator.comparing(Names::of));
+        liveTasks()
+                .filter(task -> task.getDesiredState() == TaskState.RUNNING
+                        && task.getStatus().getState() == TaskState.RUNNING)
+                .forEach(task -> view.services().get(task.getServiceId()).ifPresent(service -> tasks.computeIfAbsent(
+                                service, any -> new ArrayList<>())
+                        .add(task)));
+        return tasks;
+    }
+
+    /** @param lasting whether to ignore the dependencies that are starting */
+    Optional<String> startConditions(boolean lasting) {
+        ReplacementCheck check = new ReplacementCheck(view);
+        boolean draining = new DrainRules(view).isDrained(node.getId());
+        return workingTasks().keySet().stream()
+                .flatMap(service -> (lasting
+                                ? check.startObstacle(service, draining, now)
+                                : check.unmetCondition(service, draining, now))
+                        .map(reason -> cannotRestart(service, reason)).stream())
+                .findFirst();
+    }
+
+    private static String cannotRestart(Service service, String reason) {
+        return "service " + Names.of(service) + " could not start again, because " + reason;
     }
 
     private Stream<Task> liveTasks() {

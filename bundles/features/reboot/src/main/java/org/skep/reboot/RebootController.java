@@ -125,7 +125,11 @@ public final class RebootController implements Controller {
         Consensus consensus = store.consensus().orElseThrow();
         NodeReadiness readiness = new NodeReadiness(view, consensus.status(), node.get(), now);
         Optional<String> failure =
-                reboot.phase() == Phase.DRAINING ? readiness.drainFailure(workingSlots(reboot)) : Optional.empty();
+                switch (reboot.phase()) {
+                    case WAITING -> readiness.startConditions(/* lasting= */ true);
+                    case DRAINING -> readiness.drainFailure(workingSlots(reboot));
+                    default -> Optional.empty();
+                };
         if (failure.isPresent()) {
             return reboot.fail(failure.get(), now);
         }
@@ -145,7 +149,8 @@ public final class RebootController implements Controller {
         Instant now = readiness.now();
         return switch (reboot.phase()) {
             case WAITING -> {
-                Optional<String> problem = safety(reboot, readiness);
+                Optional<String> problem =
+                        safety(reboot, readiness).or(() -> readiness.startConditions(/* lasting= */ false));
                 yield problem.isPresent() ? reboot.with(problem.get()) : prepare(reboot, readiness);
             }
             case PREPARING -> {
@@ -158,6 +163,7 @@ public final class RebootController implements Controller {
                         .tasks(false)
                         .or(() -> readiness.services(workingSlots(reboot), true))
                         .or(readiness::volumes)
+                        .or(() -> readiness.startConditions(/* lasting= */ false))
                         .or(() -> safety(reboot, readiness))
                         .or(() -> handOver(reboot, consensus))
                         .map(reboot::with)

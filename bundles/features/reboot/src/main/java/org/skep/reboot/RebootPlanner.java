@@ -1,6 +1,7 @@
 package org.skep.reboot;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -78,6 +79,9 @@ record RebootPlanner(View view, Consensus.Status raft, NodeQueries queries) {
             Node node = view.nodes().get(step.nodeId()).orElseThrow();
             lines.add(++number + ". " + step.hostname() + (isManager(node) ? " (manager)" : " (worker)"));
             List<String> notes = new ArrayList<>(new DrainPlan(view, node, plan.moveVolumes()).run());
+            new NodeReadiness(view, raft, node, Instant.now())
+                    .startConditions(/* lasting= */ false)
+                    .ifPresent(reason -> notes.add("the reboot cannot begin now: " + reason));
             if (step.losesQuorum()) {
                 notes.add("the swarm has no quorum until the node returns");
             }

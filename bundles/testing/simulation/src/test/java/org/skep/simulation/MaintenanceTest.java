@@ -323,6 +323,17 @@ class MaintenanceTest {
         assertThat(hostsOf("db")).containsExactly("host1");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--mode global", VOLUME})
+    void rebootRequiresTheDependenciesOfTasksThatStay(String flags) {
+        run("service create --no-resolve-image --name queue --constraint node.hostname==host2 queue");
+        createOnFirstHost("app", flags + " --depends-on queue:healthy");
+        crashFromNowOn("queue");
+
+        assertFails("node reboot -f --timeout 1m host1", "waits until queue");
+        assertThat(hostsOf("app")).contains("host1");
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

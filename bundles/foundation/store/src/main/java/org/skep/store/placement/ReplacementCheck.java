@@ -85,9 +85,11 @@ public final class ReplacementCheck {
                                 .filter(any -> nodesSettled)));
     }
 
-    /** Returns a start condition that the replacement would wait for, unless that dependency is already starting. */
+    /** Returns a start condition that the replacement would wait for, unless the dependency is starting or connecting. */
     public Optional<String> startObstacle(Service service, boolean draining, Instant now) {
         return unmetCondition(service, draining, now)
+                .filter(any -> view.nodes().all().stream()
+                        .noneMatch(node -> node.getStatus().getState() == NodeStatus.State.UNKNOWN))
                 .filter(any -> !new DrainRules(view).slotHealth(now).dependsOnStartingService(service));
     }
 
