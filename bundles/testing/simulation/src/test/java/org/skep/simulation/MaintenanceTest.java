@@ -334,6 +334,18 @@ class MaintenanceTest {
         assertThat(hostsOf("app")).contains("host1");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"stop-first", "start-first"})
+    void drainKeepsTaskWhoseDependencyHadNoNodeBefore(String order) {
+        run("service create --no-resolve-image --name queue --constraint node.hostname==host2 queue");
+        createOnFirstHost("app", "--depends-on queue --update-order " + order);
+        world.hosts.get(1).powerOff(/* orderly= */ true);
+        world.time.advance(60);
+
+        assertFails("node drain --wait host1", "waits until queue");
+        assertThat(hostsOf("app")).containsExactly("host1");
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

@@ -86,7 +86,7 @@ public record SlotHealthRules(
 
     /**
      * Returns whether the scheduler has found no node for the task. A task that waits for another service counts only if
-     * that service has no node either.
+     * a drain has left that service without a node.
      */
     public boolean isUnschedulable(Task task, Service service) {
         TaskStatus status = task.getStatus();
@@ -126,7 +126,8 @@ public record SlotHealthRules(
                 all.stream().map(task -> task.getStatus().getState()).collect(Collectors.toSet());
         return active.isEmpty()
                 ? !service.hasJobStatus() && states.contains(TaskState.SHUTDOWN) && !states.contains(TaskState.COMPLETE)
-                : active.stream().allMatch(task -> isUnschedulable(task, service));
+                : active.stream().anyMatch(task -> !task.getDrainedNodeId().isEmpty())
+                        && active.stream().allMatch(task -> isUnschedulable(task, service));
     }
 
     public static String reason(Task task) {

@@ -160,12 +160,14 @@ public final class DrainPlan {
         return Optional.of("can block the drain, because " + reason);
     }
 
-    /** Ends the tasks in the copy, so that the start conditions of other services reflect that. */
+    /** Makes the tasks pending in the copy, so that the start conditions of other services reflect that. */
     private Optional<String> stop(List<Task> tasks, String effect) {
         for (Task task : tasks) {
             state.update(task.toBuilder()
-                    .setDesiredState(TaskState.SHUTDOWN)
-                    .setStatus(TaskStatus.newBuilder().setState(TaskState.SHUTDOWN))
+                    .clearNodeId()
+                    .setDrainedNodeId(nodeId)
+                    .setStatus(
+                            TaskStatus.newBuilder().setState(TaskState.PENDING).setErr(effect))
                     .build());
         }
         return Optional.of(effect);

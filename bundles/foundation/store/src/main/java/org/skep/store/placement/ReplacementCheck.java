@@ -93,7 +93,7 @@ public final class ReplacementCheck {
                 .filter(any -> !new DrainRules(view).slotHealth(now).dependsOnStartingService(service));
     }
 
-    /** A drain does not wait for a dependency that has no node, because the drain may itself be the cause. */
+    /** A drain does not wait for a dependency that a drain has left without a node. */
     public Optional<String> unmetCondition(Service service, boolean draining, Instant now) {
         return new StartOrder(view)
                 .obstacle(service.getId())

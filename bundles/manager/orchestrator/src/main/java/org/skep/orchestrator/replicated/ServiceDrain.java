@@ -142,7 +142,9 @@ final class ServiceDrain {
                         .flatMap(this::replacements)
                         .filter(unschedulable::contains)
                         .map(task -> "task " + TaskNames.of(task) + " is pending: " + SlotHealthRules.reason(task))
-                        .findFirst());
+                        .findFirst())
+                .or(() -> check.startObstacle(service, /* draining= */ true, plan.now())
+                        .filter(any -> nodesSettled));
     }
 
     /** @return why the waiting tasks cannot move */

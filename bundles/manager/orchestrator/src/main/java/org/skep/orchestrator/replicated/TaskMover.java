@@ -241,7 +241,9 @@ public final class TaskMover implements Reconciler {
 
     /** Starts to move a task from its drained node to any other node. */
     static void beginDrainMove(Transaction tx, Task task, Service service, Instant now) {
-        Task replacement = newReplacement(task, service, tx, now);
+        Task replacement = newReplacement(task, service, tx, now).toBuilder()
+                .setDrainedNodeId(task.getNodeId())
+                .build();
         tx.create(replacement);
         tx.update(task.toBuilder()
                 .setRelocation(Relocation.newBuilder().setReplacementId(replacement.getId()))
