@@ -16,6 +16,7 @@ import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
 import org.skep.protocol.TaskState;
@@ -24,10 +25,13 @@ import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.placement.NodeRules;
 import org.skep.protocol.placement.SlotHealth;
 import org.skep.protocol.placement.SlotHealth.State;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.upgrade.UpgradeOrder;
 import org.skep.store.Consensus;
 import org.skep.store.Quorum;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
+import org.skep.store.placement.ImagePreparation;
 import org.skep.store.placement.ReplacementCheck;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeLease;
@@ -35,6 +39,8 @@ import org.skep.store.volume.VolumeUse;
 
 /** Finds what the reboot of one node must wait for. Each method returns a clause for users, or empty. */
 record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
+
+    private static final Duration PULL_TIMEOUT = Duration.ofSeconds(20);
 
     Optional<String> connection() {
         return problemIf(node.getStatus().getState() != NodeStatus.State.READY, "the node is not connected");
@@ -134,6 +140,29 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
                                 : check.unmetCondition(service, draining, now))
                         .map(reason -> cannotRestart(service, reason)).stream())
                 .findFirst();
+    }
+
+    /** Has the node pull the images of the tasks that return to it. A broken runtime may need the reboot. */
+    Optional<String> images(NodeRequestBroker broker) throws InterruptedException {
+        for (Map.Entry<Service, List<Task>> entry : workingTasks().entrySet()) {
+            List<Task> tasks = entry.getValue();
+            ServiceSpec spec =
+                    SpecsInUse.revisionOf(tasks.get(0), entry.getKey()).getSpec();
+            boolean returns = tasks.stream().anyMatch(new DrainRules(view)::hasData)
+                    || new ReplacementCheck(view)
+                            .destinations(tasks, spec).stream().allMatch(node::equals);
+            if (returns && NodeRules.isHealthy(node)) {
+                try (ImagePreparation image = new ImagePreparation(broker, spec, tasks, now)) {
+                    String error = image.await(view, List.of(node), PULL_TIMEOUT)
+                            .map(ImagePreparation.Result::error)
+                            .orElse("the node has not pulled the image");
+                    if (!error.isEmpty()) {
+                        return Optional.of(cannotRestart(entry.getKey(), error));
+                    }
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static String cannotRestart(Service service, String reason) {

@@ -187,6 +187,10 @@ public final class RebootController implements Controller {
     }
 
     private Reboot prepare(Reboot reboot, NodeReadiness readiness) throws InterruptedException {
+        Optional<String> missing = readiness.images(store.broker());
+        if (missing.isPresent()) {
+            return reboot.fail(missing.get(), readiness.now());
+        }
         Node node = readiness.node();
         boolean servesClients =
                 ask(reboot, Question.TRAFFIC_PROBLEM).filter(Status::yes).isEmpty();

@@ -46,7 +46,9 @@ import org.skep.protocol.Times;
 import org.skep.protocol.UpdateConfig.UpdateOrder;
 import org.skep.protocol.Volume;
 import org.skep.protocol.placement.NodeRules;
+import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.session.Inbox;
+import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.RelocatePolicy;
 import org.skep.scheduler.Scheduler;
 import org.skep.store.testing.ManualLoops;
@@ -106,7 +108,14 @@ final class RebootFixture implements AutoCloseable {
                 .setFeatureLevel(FeatureLevel.KNOWN)
                 .build()));
         control.becomeLeader();
-        Orchestrator orchestrator = new Orchestrator(store, loops, (node, request, responses) -> new Inbox<>());
+        NodeRequestBroker pulls = (node, request, responses) -> {
+            FromNode.Builder pulled = FromNode.newBuilder();
+            pulled.getImagePullBuilder();
+            responses.take(pulled.build());
+            return new Inbox<>();
+        };
+        control.broker(pulls);
+        Orchestrator orchestrator = new Orchestrator(store, loops, pulls);
         Allocator allocator = new Allocator(store, loops);
         Scheduler scheduler = new Scheduler(store, loops);
         orchestrator.start();

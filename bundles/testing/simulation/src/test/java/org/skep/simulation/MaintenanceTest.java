@@ -346,6 +346,22 @@ class MaintenanceTest {
         assertThat(hostsOf("app")).containsExactly("host1");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "volume backup --target offsite --mode stop data",
+                "service update --force db",
+                "node reboot -f --timeout 1m host1"
+            })
+    void restartRequiresThatTheNodeStillHasTheImage(String command) {
+        createOnFirstHost("db", VOLUME);
+        first.removeImages();
+        first.reachesRegistry = false;
+
+        assertFails(command, "cannot get the image");
+        assertThat(world.observed.interrupted).isEmpty();
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

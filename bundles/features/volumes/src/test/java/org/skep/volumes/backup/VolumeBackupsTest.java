@@ -104,6 +104,12 @@ class VolumeBackupsTest {
 
         @Override
         public MessageSink<ToNode> ask(String nodeId, ReachRequest request, MessageSink<FromNode> responses) {
+            if (request.hasImagePull()) {
+                FromNode.Builder pulled = FromNode.newBuilder();
+                pulled.getImagePullBuilder();
+                responses.take(pulled.build());
+                return new Inbox<>();
+            }
             if (request.hasVolumeQuery()) {
                 responses.take(FromNode.newBuilder()
                         .setVolumeReport(VolumeReport.newBuilder().putVolumes("data", found))

@@ -56,12 +56,7 @@ public final class ImagePreparation implements AutoCloseable {
         this.spec = spec;
         this.oldTasks = oldTasks;
         this.start = start;
-        for (Task task : oldTasks) {
-            oldNodes.add(task.getNodeId());
-            if (task.getSpec().getContainer().getImage().equals(image())) {
-                withImage.add(task.getNodeId());
-            }
-        }
+        oldTasks.forEach(task -> oldNodes.add(task.getNodeId()));
     }
 
     /** Like {@link #poll}, but waits for the result until the timeout. */
@@ -135,7 +130,7 @@ public final class ImagePreparation implements AutoCloseable {
     private Optional<String> pull(Node node, View view, boolean hasChoice) {
         String id = node.getId();
         // An older node pulls only for a task.
-        if (withImage.contains(id) || node.getDescription().getFeatureLevel() < FeatureLevel.SAFETY_RULES) {
+        if (node.getDescription().getFeatureLevel() < FeatureLevel.SAFETY_RULES) {
             return Optional.of("");
         }
         Optional<NodePull.Result> pulled = pulls.computeIfAbsent(
