@@ -362,6 +362,16 @@ class MaintenanceTest {
         assertThat(world.observed.interrupted).isEmpty();
     }
 
+    @Test
+    void drainRequiresImageWhereTasksCompeteForRoom() {
+        createOnFirstHost("app", "--replicas 2 --reserve-cpu 2 --update-parallelism 2");
+        run("service create --no-resolve-image --name other --reserve-cpu 2 --constraint node.hostname==host3 other");
+        world.hosts.get(1).reachesRegistry = false;
+
+        assertFails("node drain --wait host1", "cannot get the image");
+        assertThat(hostsOf("app")).hasSize(2);
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

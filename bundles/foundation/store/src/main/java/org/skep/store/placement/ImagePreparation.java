@@ -155,14 +155,16 @@ public final class ImagePreparation implements AutoCloseable {
     /** The scheduler considers spread preferences, data and room before it considers the image. */
     private boolean canAvoid(Node node, List<String> usable) {
         TaskSpec task = spec.getTask();
-        boolean isMovable = spec.hasReplicated()
-                && task.getContainer().getMountsCount() == 0
-                && task.getPlacement().getMaxReplicas() == 0
-                && !ReplacementCheck.competesForRoom(spec);
-        return !usable.isEmpty()
-                && task.getPlacement().getPreferencesCount() == 0
-                && (!oldNodes.contains(node.getId())
-                        || isMovable && usable.stream().anyMatch(withImage::contains));
+        boolean fitsAnywhere = task.getPlacement().getMaxReplicas() == 0 && !ReplacementCheck.competesForRoom(spec);
+        if (usable.isEmpty() || task.getPlacement().getPreferencesCount() > 0) {
+            return false;
+        }
+        return oldNodes.contains(node.getId())
+                ? fitsAnywhere
+                        && spec.hasReplicated()
+                        && task.getContainer().getMountsCount() == 0
+                        && usable.stream().anyMatch(withImage::contains)
+                : fitsAnywhere || usable.containsAll(oldNodes);
     }
 
     private String image() {
