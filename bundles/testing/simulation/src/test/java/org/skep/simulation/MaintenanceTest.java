@@ -372,6 +372,17 @@ class MaintenanceTest {
         assertThat(hostsOf("app")).hasSize(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void repeatedDrainTriesAnotherDestination(int index) {
+        createOnFirstHost("db", VOLUME);
+        world.hosts.get(index).reachesRegistry = false;
+        world.run("node drain --wait host1");
+
+        run("node drain --wait host1");
+        assertThat(hostsOf("db")).containsExactly(world.hosts.get(3 - index).name);
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

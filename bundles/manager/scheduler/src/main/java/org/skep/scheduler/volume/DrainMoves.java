@@ -150,8 +150,7 @@ public final class DrainMoves {
                 .filter(VolumeLocations::hasDriverData)
                 .findFirst()
                 .map(volume -> "a task also needs volume " + Names.of(volume) + ", whose data Skep cannot move"));
-        Optional<NodeInfo> destination =
-                obstacle.isEmpty() ? chooseDestination(group, tasks, last.getToNodeId(), view) : Optional.empty();
+        Optional<NodeInfo> destination = obstacle.isEmpty() ? chooseDestination(group, tasks, view) : Optional.empty();
         if (destination.isPresent()) {
             write(group, move.setToNodeId(destination.get().nodeId()).build());
             reserve(tasks, destination.get().nodeId());
@@ -186,8 +185,14 @@ public final class DrainMoves {
         return node.getDescription().getFeatureLevel() >= FeatureLevel.VOLUME_DATA;
     }
 
-    /** Chooses the suitable node with the fewest tasks, and avoids the node to which the last move failed. */
-    private Optional<NodeInfo> chooseDestination(List<Volume> group, List<Task> tasks, String failedNodeId, View view) {
+    /** Chooses the suitable node with the fewest tasks. After a failed move, all suitable nodes are tried in turn. */
+    private Optional<NodeInfo> chooseDestination(List<Volume> group, List<Task> tasks, View view) {
+        VolumeMove last = group.get(0).getMove();
+        Comparator<NodeInfo> order = last.getDrain()
+                        && last.getPhase() == VolumeMove.Phase.FAILED
+                        && !last.getToNodeId().isEmpty()
+                ? Comparator.comparing(node -> node.nodeId().compareTo(last.getToNodeId()) <= 0)
+                : Comparator.comparingInt(NodeInfo::activeTasks);
         List<TaskRequirements> requirements;
         try {
             requirements = tasks.stream()
@@ -203,9 +208,7 @@ public final class DrainMoves {
                 .filter(node -> group.stream()
                         .noneMatch(volume -> VolumeLocations.mustKeepData(volume, node.nodeId())
                                 || VolumeLocations.hasKeptExternalData(volume, node.nodeId())))
-                .min(Comparator.comparing((NodeInfo node) -> node.nodeId().equals(failedNodeId))
-                        .thenComparingInt(NodeInfo::activeTasks)
-                        .thenComparing(NodeInfo::nodeId));
+                .min(order.thenComparing(NodeInfo::nodeId));
     }
 
     private static List<Task> activeTasks(List<Volume> volumes, View view) {
