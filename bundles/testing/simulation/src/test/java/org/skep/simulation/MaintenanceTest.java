@@ -383,6 +383,19 @@ class MaintenanceTest {
         assertThat(hostsOf("db")).containsExactly(world.hosts.get(3 - index).name);
     }
 
+    @Test
+    void earlierShortageDoesNotFailTheCommand() {
+        createOnFirstHost("web", "--replicas 4 --replicas-max-per-node 1 --update-delay 15s");
+
+        assertThat(run("service update --no-resolve-image --image web:2 web"))
+                .contains("3 of 4 tasks are running")
+                .doesNotContain("converged");
+        assertThat(world.working("web"))
+                .hasSize(3)
+                .allMatch(container -> container.image().equals("web:2"));
+        assertFails("service update --force --replicas 5 web", "no suitable node");
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

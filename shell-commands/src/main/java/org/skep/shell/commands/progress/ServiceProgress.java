@@ -60,6 +60,8 @@ final class ServiceProgress {
                     "verify",
                     "Use \"service promote " + status.name() + "\" to continue, or \"service rollback " + status.name()
                             + "\" to abort"));
+        } else if (status.state() == ServiceStatus.State.SUCCEEDED && !convergence.started()) {
+            lines.add(ProgressLine.of("verify", "Updated, but only " + status.reason()));
         } else if (status.state() == ServiceStatus.State.SUCCEEDED) {
             lines.add(
                     convergence.job()

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.control.status.ServiceStatus.State;
+import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.TaskStatus;
@@ -134,7 +135,7 @@ final class ServiceTracker {
                     case TASK_STARTED -> hasTaskAtOrPast(TaskState.RUNNING);
                     case UPDATED -> !serviceState.updating() && !serviceState.paused();
                     case CONVERGED -> up && !serviceState.updating() && !serviceState.paused();
-                    case CHANGED, ROLLED_BACK -> up && !serviceState.paused();
+                    case CHANGED, ROLLED_BACK -> up && !serviceState.paused() || hasOnlyEarlierShortage();
                     case RUNNING, DEPENDENCY -> up;
                 };
         if (reached && (!required.completed() || serviceState.finished())) {
@@ -144,6 +145,23 @@ final class ServiceTracker {
             return State.FAILED;
         }
         return serviceState.waiting() ? State.WAITING : State.IN_PROGRESS;
+    }
+
+    /** An update completes only if it has caused no shortage. Added replicas are not a part of the update. */
+    private boolean hasOnlyEarlierShortage() {
+        Service service = serviceState.service();
+        return sawUpdate
+                && service.getUpdateStatus().hasCompletedAt()
+                && serviceState.done() > 0
+                && service.getSpec().getReplicated().getReplicas()
+                        <= service.getPreviousSpec().getReplicated().getReplicas()
+                && tasks(serviceState)
+                                .map(Task::getStatus)
+                                .filter(status -> status.getState() == TaskState.PENDING
+                                        && !status.getErr().isEmpty()
+                                        && !status.getHeldBack())
+                                .count()
+                        == serviceState.total() - serviceState.done();
     }
 
     /** A command that has changed the service does not wait for a user to promote the canaries. */

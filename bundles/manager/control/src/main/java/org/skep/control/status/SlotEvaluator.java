@@ -25,6 +25,8 @@ import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.placement.ConstraintRejection;
 import org.skep.protocol.placement.Outdated;
+import org.skep.store.SpecsInUse;
+import org.skep.store.volume.VolumeUse;
 
 /** Groups the tasks of a service by slot and determines the status ({@link SlotStatus}) of each slot. */
 final class SlotEvaluator {
@@ -82,8 +84,9 @@ final class SlotEvaluator {
                 .filter(task -> !ServiceState.isJob(service) || isOfCurrentIteration(task))
                 .sorted(OLDEST_FIRST.reversed())
                 .collect(Collectors.groupingBy(this::slotId));
+        boolean updatesOthers = SpecsInUse.isUpdating(service) && tasks.stream().anyMatch(VolumeUse::isLive);
         Stream<SlotStatus> slots = tasksBySlot.entrySet().stream()
-                .map(slot -> evaluateSlot(slot.getKey(), slot.getValue()))
+                .map(slot -> evaluateSlot(slot.getKey(), slot.getValue(), updatesOthers))
                 .sorted(Comparator.<SlotStatus>comparingLong(slot -> slot.task().getSlot())
                         .thenComparing(SlotStatus::name));
         Stream<SlotStatus> steps = tasks.stream()
@@ -109,7 +112,7 @@ final class SlotEvaluator {
         return task.getJobIteration().getIndex() == iteration;
     }
 
-    private SlotStatus evaluateSlot(String id, List<Task> newestFirst) {
+    private SlotStatus evaluateSlot(String id, List<Task> newestFirst, boolean updatesOthers) {
         List<Task> currentTasks = newestFirst.stream().filter(this::isCurrent).toList();
         // The sort is stable, so the newest task wins a tie.
         Task task = currentTasks.stream()
@@ -120,13 +123,19 @@ final class SlotEvaluator {
                         .filter(other -> isDesired(other) && TaskStatuses.isLive(other))
                         .findFirst())
                 .orElse(newestFirst.get(0));
+        // An update continues beside a slot that has no node, and then decides the result.
+        boolean awaitsUpdate = updatesOthers
+                && task.getStatus().getState() == TaskState.PENDING
+                && newestFirst.stream().noneMatch(VolumeUse::isLive);
         String suffix = ServiceState.isGlobal(service) ? explainer.hostname(id) : id;
         return new SlotStatus(
                 id,
                 service.getSpec().getAnnotations().getName() + "." + suffix,
                 task,
                 !currentTasks.isEmpty(),
-                currentTasks.isEmpty() ? phaseWithoutTask(task) : phase(task, currentTasks),
+                currentTasks.isEmpty()
+                        ? phaseWithoutTask(task)
+                        : awaitsUpdate ? Phase.UNDER_WAY : phase(task, currentTasks),
                 explainer.explain(task, newestFirst));
     }
 
