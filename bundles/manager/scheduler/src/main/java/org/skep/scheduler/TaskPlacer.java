@@ -21,6 +21,7 @@ import org.skep.store.placement.FilterRejections;
 import org.skep.store.placement.NodeFilter;
 import org.skep.store.placement.NodeInfo;
 import org.skep.store.placement.TaskRequirements;
+import org.skep.store.volume.DrainRules;
 
 /** Creates the node selector for a task group, and explains why no node is suitable. */
 final class TaskPlacer {
@@ -42,7 +43,9 @@ final class TaskPlacer {
     NodeSelector selector(TaskGroup group, TaskRequirements requirements, Task first, View view) {
         if (group.isPinned()) {
             return () -> index.get(group.nodeId())
-                    .filter(node -> canTake(node, requirements))
+                    .filter(node -> canTake(node, requirements)
+                            || new DrainRules(view).mayStart(first, node.nodeId())
+                                    && NodeFilter.acceptsIfAvailable(node, requirements))
                     .orElse(null);
         }
         StrategyAdapter strategy = strategies

@@ -396,6 +396,18 @@ class MaintenanceTest {
         assertFails("service update --force --replicas 5 web", "no suitable node");
     }
 
+    @Test
+    void globalTaskRestartsDuringBlockedDrain() {
+        createOnFirstHost("shipper", "--mode global");
+        createOnFirstHost("app", "--replicas 1");
+        world.hosts.forEach(host -> host.reachesRegistry = false);
+        assertFails("node drain --wait host1", "the task keeps running");
+
+        world.working("shipper").get(0).end(1);
+        world.time.advance(15);
+        assertThat(hostsOf("shipper")).contains("host1");
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

@@ -101,6 +101,10 @@ public record DrainRules(View view) {
 
     /** Returns whether the task may start on the node although the node is drained. */
     public boolean mayStart(Task task, String nodeId) {
+        if (nodeId.equals(task.getNodeId()) && isDrained(nodeId) && outlastsReplicas(task)) {
+            return !spec(nodeId).getForceDrain()
+                    && view.nodes().get(nodeId).orElseThrow().getStatus().getState() == NodeStatus.State.READY;
+        }
         return movesData(task, nodeId)
                 && view.nodes()
                         .get(nodeId)

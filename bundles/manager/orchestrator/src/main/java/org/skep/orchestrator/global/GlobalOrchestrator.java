@@ -14,6 +14,7 @@ import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.Outdated;
 import org.skep.store.View;
+import org.skep.store.volume.DrainRules;
 
 /** Orchestrates global services, which run one task on every node that meets their constraints. */
 public final class GlobalOrchestrator implements ModeOrchestrator {
@@ -41,7 +42,11 @@ public final class GlobalOrchestrator implements ModeOrchestrator {
     }
 
     private static void reconcile(ServicePlan plan, Node node, SlotKey key, Slot slot) {
-        if (!isEligible(node, plan.service())) {
+        if (slot != null
+                && Outdated.meetsConstraints(node, plan.service())
+                && new DrainRules(plan.view()).mayStart(slot.newest(), node.getId())) {
+            RestartSupervisor.reconcileSlot(plan, slot);
+        } else if (!isEligible(node, plan.service())) {
             stop(
                     plan,
                     slot,

@@ -230,7 +230,9 @@ class DrainTest {
         swarm.limitSchedulableSlots(0);
         swarm.stopLeader();
         swarm.drain("n1");
-        swarm.end(swarm.running("agent").get(0), TaskState.SHUTDOWN);
+        swarm.store.write(tx -> tx.update(swarm.running("agent").get(0).toBuilder()
+                .setDesiredState(TaskState.SHUTDOWN)
+                .build()));
         swarm.start();
         swarm.advance(Duration.ofSeconds(5));
 
