@@ -1,8 +1,11 @@
 package org.skep.scheduler;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +31,7 @@ import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
 import org.skep.store.placement.NodeInfo;
 import org.skep.store.placement.TaskRequirements;
+import org.skep.store.volume.VolumeUse;
 
 /**
  * Assigns pending tasks to nodes. A task that fits nowhere gets the reason in its status, and is retried after changes
@@ -39,6 +43,9 @@ final class SchedulerLoop implements Reconciler {
     private final StrategyRegistry strategies;
     private final Map<String, Task> stoppedBeforeAssignment = new LinkedHashMap<>();
     private final Set<String> nodesWithFreedCapacity = new LinkedHashSet<>();
+    /** The tasks that an operation on a volume has stopped. The index counts them until their replacements may start. */
+    private final Map<String, Task> heldTasks = new LinkedHashMap<>();
+
     private Timers timers;
     private VolumeScheduling volumes;
     private NodeIndex index = new NodeIndex();
@@ -59,6 +66,7 @@ final class SchedulerLoop implements Reconciler {
     @Override
     public void resync(View view) throws InterruptedException {
         index = NodeIndex.of(view);
+        heldTasks.clear();
         pendingTasks = new PendingTasks();
         failures = RecentFailures.of(view, timers.now());
         stoppedBeforeAssignment.clear();
@@ -147,6 +155,9 @@ final class SchedulerLoop implements Reconciler {
             volumes.recorder().changed(before, after);
             indexAndClassify(after);
         }
+        if (before != null && new VolumeUse(store.view()).mustStop(before)) {
+            heldTasks.put(before.getId(), before);
+        }
         if (before != null && freesCapacity(before, after)) {
             nodesWithFreedCapacity.add(before.getNodeId());
         }
@@ -188,6 +199,7 @@ final class SchedulerLoop implements Reconciler {
 
     private void schedule(View view) throws InterruptedException {
         failures.expire(timers.now());
+        Set<String> released = keepRoomOfHeldTasks(view);
         TaskPlacer placer = new TaskPlacer(index, strategies, failures);
         retryWhereCapacityFreed(placer);
         volumes.beforePass(this::classify);
@@ -196,11 +208,12 @@ final class SchedulerLoop implements Reconciler {
         stoppedBeforeAssignment.clear();
         StartOrder startOrder = new StartOrder(view);
         List<PendingGroup> groups = new ArrayList<>(pendingTasks.takeDirty());
-        // The room that an update has freed belongs to the replacement, not to a task that has waited longer.
-        groups.sort(Comparator.comparing(group -> view.services()
-                .get(group.groupKey().key().id())
-                .filter(SpecsInUse::isUpdating)
-                .isEmpty()));
+        // The room that an operation has freed belongs to the replacement, not to a task that has waited longer.
+        groups.sort(Comparator.comparing((PendingGroup group) -> view.services()
+                        .get(group.groupKey().key().id())
+                        .filter(service -> SpecsInUse.isUpdating(service) || released.contains(service.getId()))
+                        .isEmpty())
+                .thenComparing(group -> !group.hasReplacements()));
         for (PendingGroup group : groups) {
             if (!group.blocked()) {
                 startOrder
@@ -219,6 +232,22 @@ final class SchedulerLoop implements Reconciler {
             store.view().tasks().get(droppedAssignment.getId()).ifPresent(this::indexAndClassify);
         }
         volumes.afterPass(index, timers, () -> schedule(store.view()));
+    }
+
+    /** @return the IDs of the services whose tasks may start again */
+    private Set<String> keepRoomOfHeldTasks(View view) {
+        Set<String> released = new HashSet<>();
+        for (Task task : List.copyOf(heldTasks.values())) {
+            if (new VolumeUse(view).mustStop(task)) {
+                index.put(task);
+            } else {
+                heldTasks.remove(task.getId());
+                view.tasks().get(task.getId()).ifPresentOrElse(index::put, () -> index.removeTask(task.getId()));
+                nodesWithFreedCapacity.add(task.getNodeId());
+                released.add(task.getServiceId());
+            }
+        }
+        return released;
     }
 
     private void retryWhereCapacityFreed(TaskPlacer placer) {
@@ -256,7 +285,14 @@ final class SchedulerLoop implements Reconciler {
             volumes.place(group, requirements, index, failures, decisions)
                     .forEach(task -> pendingTasks.remove(task.getId()));
             NodeSelector selector = placer.selector(group.groupKey(), requirements, group.first(), view);
-            for (Task task = group.first(); task != null; task = group.first()) {
+            Deque<Task> replacements = new ArrayDeque<>();
+            if (group.hasReplacements()) {
+                group.all().stream()
+                        .filter(task -> !task.getStatus().getWaitsFor().isEmpty())
+                        .forEach(replacements::add);
+            }
+            while (!group.isEmpty()) {
+                Task task = replacements.isEmpty() ? group.first() : replacements.remove();
                 NodeInfo node = selector.next();
                 if (node == null) {
                     return placer.explainFailure(group.groupKey(), requirements);

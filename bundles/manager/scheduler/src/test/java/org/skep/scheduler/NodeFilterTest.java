@@ -198,7 +198,8 @@ class NodeFilterTest extends SchedulerFixture {
         assertThat(status(next).getWaitsFor()).isEqualTo(old);
 
         report(old, TaskState.REJECTED);
-        assertThat(find(other).getNodeId()).isEqualTo("n1");
+        assertThat(find(next).getNodeId()).isEqualTo("n1");
+        assertThat(find(other).getNodeId()).isEmpty();
     }
 
     @Test

@@ -408,6 +408,29 @@ class MaintenanceTest {
         assertThat(hostsOf("shipper")).contains("host1");
     }
 
+    @Test
+    void stoppedTaskKeepsItsRoomDuringBackup() {
+        String large = "--constraint node.hostname==host1 --reserve-cpu 3 ";
+        createOnFirstHost("db", large + VOLUME);
+        run("service create -d --no-resolve-image --name other " + large + "other");
+
+        run("volume backup --target offsite --mode stop data");
+        world.time.advance(10);
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
+    @Test
+    void updateDoesNotPromiseTheSameRoomTwice() {
+        createOnFirstHost(
+                "web", "--replicas 2 --reserve-cpu 3 --constraint node.hostname!=host3 --update-parallelism 2");
+        for (String paused : List.of("host1", "host2")) {
+            run("node update --availability pause " + paused);
+            assertFails("service update --force web", "no suitable node");
+            assertThat(hostsOf("web")).containsExactly("host1", "host2");
+            run("node update --availability active " + paused);
+        }
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

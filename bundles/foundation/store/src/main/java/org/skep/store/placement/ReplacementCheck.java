@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
@@ -18,6 +19,8 @@ import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
+import org.skep.protocol.TaskState;
+import org.skep.protocol.TaskStatus;
 import org.skep.protocol.Times;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.placement.Outdated;
@@ -210,11 +213,24 @@ public final class ReplacementCheck {
                 : loadedNodes.computeIfAbsent(node.getId(), id -> {
                     NodeInfo info = withoutTasks(node);
                     view.tasks().onNode(id).stream()
-                            .filter(ReplacementCheck::stays)
+                            .flatMap(task -> stays(task) ? Stream.of(task) : keptForReplacement(task).stream())
                             .map(task -> task.getServiceId().equals(required.serviceId()) ? task : afterUpdate(task))
                             .forEach(info::add);
                     return info;
                 });
+    }
+
+    /** The room of a task that is stopping belongs to its replacement, until the replacement has a node. */
+    private Optional<Task> keptForReplacement(Task old) {
+        return view.tasks().inSlot(old.getServiceId(), old.getSlot()).stream()
+                .filter(next -> VolumeUse.isActive(next) && next.getStatus().getStateValue() < TaskState.ASSIGNED_VALUE)
+                .filter(next ->
+                        VolumeUse.isLive(old) || next.getStatus().getWaitsFor().equals(old.getId()))
+                .findFirst()
+                .map(next -> old.toBuilder()
+                        .setDesiredState(TaskState.RUNNING)
+                        .setStatus(TaskStatus.newBuilder().setState(TaskState.RUNNING))
+                        .build());
     }
 
     static boolean stays(Task task) {
