@@ -9,12 +9,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.OnDemandJobs;
+import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceDependency.Condition;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.Times;
 import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.placement.Outdated;
@@ -35,11 +37,24 @@ public record StartOrder(View view) {
                 .flatMap(service -> service.getSpec().getDependsOnList().stream())
                 .filter(dependency -> view.services()
                         .named(dependency.getService())
-                        .filter(requiredService -> !isMet(dependency.getCondition(), requiredService))
+                        .filter(requiredService ->
+                                !isMet(dependency.getCondition(), revisionFor(serviceId, requiredService)))
                         .isPresent())
                 .map(StartOrder::describe)
                 .toList();
         return Optional.of("waits until " + String.join(" and ", unmet)).filter(message -> !unmet.isEmpty());
+    }
+
+    /** Pre-start steps can take an hour. Meanwhile, a service that ran beside the old tasks may restart beside them. */
+    private Service revisionFor(String dependentId, Service required) {
+        Service dependent = view.services().get(dependentId).orElseThrow();
+        boolean ranBefore = !dependent.hasJobStatus()
+                && (!SpecsInUse.isUpdating(dependent) || UpdateHolds.isHeld(dependent))
+                && Times.instant(dependent.getMeta().getCreatedAt())
+                        .isBefore(Times.instant(required.getUpdateStatus().getStartedAt()));
+        return ranBefore && PreStartSteps.isBlocking(required) && !UpdateHolds.isHeld(required)
+                ? SpecsInUse.stable(required)
+                : required;
     }
 
     private static String describe(ServiceDependency dependency) {

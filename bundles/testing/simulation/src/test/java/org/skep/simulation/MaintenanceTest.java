@@ -431,6 +431,20 @@ class MaintenanceTest {
         }
     }
 
+    @Test
+    void taskRestartsWhileItsDependencyRunsPreStartStep() {
+        String file =
+                "services: {db: {image: 'IMAGE', pre_start: [{command: finite}]}, web: {image: web, depends_on: [db]}}";
+        for (String image : List.of("db:good", "db:hang")) {
+            world.run(Clients.ADMIN, "stack deploy -d --resolve-image never -c - app", file.replace("IMAGE", image));
+            world.time.advance(30);
+        }
+
+        world.working("app_web").get(0).end(1);
+        world.time.advance(15);
+        assertThat(hostsOf("app_web")).hasSize(1);
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);
