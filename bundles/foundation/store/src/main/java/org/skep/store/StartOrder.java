@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.OnDemandJobs;
@@ -33,12 +34,24 @@ public record StartOrder(View view) {
 
     /** Returns the unmet dependencies that prevent the service's tasks from starting, as a message. */
     public Optional<String> obstacle(String serviceId) {
+        return obstacle(serviceId, task -> true);
+    }
+
+    /** Like {@link #obstacle}, for a task that starts a little later, when a crashing dependency has ended again. */
+    public Optional<String> obstacleForReplacement(String serviceId) {
+        return obstacle(
+                serviceId,
+                task -> task.getCrashLoop().getFailures() == 0
+                        || task.getStatus().getState() != TaskState.STARTING);
+    }
+
+    private Optional<String> obstacle(String serviceId, Predicate<Task> isReliable) {
         List<String> unmet = view.services().get(serviceId).stream()
                 .flatMap(service -> service.getSpec().getDependsOnList().stream())
                 .filter(dependency -> view.services()
                         .named(dependency.getService())
                         .filter(requiredService ->
-                                !isMet(dependency.getCondition(), revisionFor(serviceId, requiredService)))
+                                !isMet(dependency.getCondition(), revisionFor(serviceId, requiredService), isReliable))
                         .isPresent())
                 .map(StartOrder::describe)
                 .toList();
@@ -66,7 +79,7 @@ public record StartOrder(View view) {
                 };
     }
 
-    private boolean isMet(Condition condition, Service requiredService) {
+    private boolean isMet(Condition condition, Service requiredService, Predicate<Task> isReliable) {
         if (OnDemandJobs.isOnDemand(requiredService.getSpec())) {
             // The job's next run may be days away.
             return true;
@@ -75,7 +88,9 @@ public record StartOrder(View view) {
         return minSlots(requiredService.getSpec()) == 0
                 || switch (condition) {
                     case STARTED ->
-                        tasks.stream().anyMatch(task -> isUp(task, TaskState.STARTING, requiredService))
+                        tasks.stream()
+                                        .filter(isReliable)
+                                        .anyMatch(task -> isUp(task, TaskState.STARTING, requiredService))
                                 || hasFinished(tasks);
                     case HEALTHY -> tasks.stream().anyMatch(task -> isUp(task, TaskState.RUNNING, requiredService));
                     case COMPLETED -> completed(tasks, requiredService);

@@ -445,6 +445,18 @@ class MaintenanceTest {
         assertThat(hostsOf("app_web")).hasSize(1);
     }
 
+    @Test
+    void updateDoesNotTrustTheStartsOfACrashLoop() {
+        createOnFirstHost("queue", "--replicas 1");
+        createOnFirstHost("app", "--depends-on queue");
+        world.hosts.forEach(host -> host.maxStartSeconds = 2);
+        crashFromNowOn("queue");
+
+        run("service update -d --force app");
+        world.time.advance(120);
+        assertThat(world.observed.interrupted).isEmpty();
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

@@ -99,7 +99,7 @@ public final class ReplacementCheck {
     /** A drain does not wait for a dependency that a drain has left without a node. */
     public Optional<String> unmetCondition(Service service, boolean draining, Instant now) {
         return new StartOrder(view)
-                .obstacle(service.getId())
+                .obstacleForReplacement(service.getId())
                 .filter(any ->
                         !draining || !new DrainRules(view).slotHealth(now).dependsOnServiceWithoutNode(service))
                 .map("the replacement "::concat);

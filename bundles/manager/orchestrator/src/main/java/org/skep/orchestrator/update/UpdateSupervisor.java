@@ -260,7 +260,7 @@ public final class UpdateSupervisor {
     private Optional<String> unmetDependency(Service service) {
         return UpdateStates.isRollingBack(service)
                 ? Optional.empty()
-                : new StartOrder(store.view()).obstacle(service.getId());
+                : new StartOrder(store.view()).obstacleForReplacement(service.getId());
     }
 
     private void recordDependencyWait(Service service, Optional<String> unmetDependency) throws InterruptedException {
