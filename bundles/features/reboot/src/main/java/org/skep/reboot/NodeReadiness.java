@@ -133,11 +133,11 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
     /** @param lasting whether to ignore the dependencies that are starting */
     Optional<String> startConditions(boolean lasting) {
         ReplacementCheck check = new ReplacementCheck(view);
-        boolean draining = new DrainRules(view).isDrained(node.getId());
+
         return workingTasks().keySet().stream()
                 .flatMap(service -> (lasting
-                                ? check.startObstacle(service, draining, now)
-                                : check.unmetCondition(service, draining, now))
+                                ? check.startObstacle(service, node.getId(), now)
+                                : check.unmetCondition(service, node.getId(), now))
                         .map(reason -> cannotRestart(service, reason)).stream())
                 .findFirst();
     }

@@ -457,6 +457,17 @@ class MaintenanceTest {
         assertThat(world.observed.interrupted).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"--replicas 1, stop-first", "--mode global, start-first"})
+    void drainKeepsTaskWhoseDependencyHasLeftAnotherNode(String mode, String order) {
+        run("service create --no-resolve-image --name queue --constraint node.hostname==host2 " + mode + " queue");
+        createOnFirstHost("app", "--depends-on queue --update-order " + order);
+        run("node drain --wait host2");
+
+        assertFails("node drain --wait host1", "waits until queue");
+        assertThat(hostsOf("app")).containsExactly("host1");
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

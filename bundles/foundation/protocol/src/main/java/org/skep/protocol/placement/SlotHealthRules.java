@@ -94,11 +94,18 @@ public record SlotHealthRules(
                 && status.getState() == TaskState.PENDING
                 && !status.getErr().isEmpty()
                 && status.getWaitsFor().isEmpty()
-                && (!status.getHeldBack() || dependsOnServiceWithoutNode(service));
+                && (!status.getHeldBack() || dependencies(service).anyMatch(this::runsNowhere));
     }
 
-    public boolean dependsOnServiceWithoutNode(Service service) {
-        return dependencies(service).anyMatch(this::runsNowhere);
+    /** Returns whether a dependency has no node since it had to leave the given node. */
+    public boolean dependsOnServiceDrainedFrom(Service service, String nodeId) {
+        return dependencies(service)
+                .filter(this::runsNowhere)
+                .map(dependency -> tasks.apply(dependency.getId()))
+                .flatMap(all -> all.stream().anyMatch(SlotHealthRules::isActive)
+                        ? all.stream().filter(SlotHealthRules::isActive).map(Task::getDrainedNodeId)
+                        : all.stream().map(Task::getNodeId))
+                .anyMatch(nodeId::equals);
     }
 
     /** Returns whether a service that this service depends on is about to become available. */

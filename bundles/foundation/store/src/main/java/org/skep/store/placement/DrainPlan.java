@@ -114,15 +114,11 @@ public final class DrainPlan {
             return blocks("no other node can take the task and its data");
         }
         if (spec.hasReplicated() && tasks.stream().anyMatch(rules::needsData)) {
-            return check.startObstacle(service, /* draining= */ true, now)
+            return check.startObstacle(service, nodeId, now)
                     .filter(any -> unplaced.isEmpty())
                     .flatMap(DrainPlan::blocks)
                     .or(() -> stop(
-                            check.unmetCondition(service, /* draining= */ false, now)
-                                            .isPresent()
-                                    ? tasks
-                                    : unplaced,
-                            WAITS_FOR_VOLUME));
+                            check.unmetCondition(service, "", now).isPresent() ? tasks : unplaced, WAITS_FOR_VOLUME));
         }
         if (unplaced.size() == tasks.size() && !runsElsewhere(service)) {
             return stop(tasks, "stops until the node returns, because no other node can run it");
@@ -132,9 +128,9 @@ public final class DrainPlan {
 
     private Optional<String> move(Service service, List<Task> tasks, List<Task> unplaced) {
         ServiceSpec spec = service.getSpec();
-        Optional<String> condition = check.unmetCondition(service, /* draining= */ false, now);
+        Optional<String> condition = check.unmetCondition(service, "", now);
         if (condition.isPresent()) {
-            return check.unmetCondition(service, /* draining= */ true, now)
+            return check.unmetCondition(service, nodeId, now)
                     .flatMap(DrainPlan::blocks)
                     .or(() -> stop(tasks, "can stop, because " + condition.get()));
         }

@@ -74,8 +74,17 @@ public final class ReplacementCheck {
         long parallelism =
                 service.getSpec().hasUpdate() ? service.getSpec().getUpdate().getParallelism() : 1;
         long count = parallelism == 0 ? waiting.size() : parallelism - unavailable.size();
-        if (count > 0 && unmetCondition(service, nodesSettled, now).isEmpty()) {
-            return new Turn(waiting.stream().limit(count).toList(), Optional.empty());
+        String source = waiting.isEmpty() ? "" : waiting.get(0).getNodeId();
+        boolean isMet = unmetCondition(service, "", now).isEmpty();
+        if (count > 0
+                && (isMet
+                        || nodesSettled && unmetCondition(service, source, now).isEmpty())) {
+            return new Turn(
+                    waiting.stream()
+                            .filter(task -> isMet || task.getNodeId().equals(source))
+                            .limit(count)
+                            .toList(),
+                    Optional.empty());
         }
         return new Turn(
                 List.of(),
@@ -84,24 +93,27 @@ public final class ReplacementCheck {
                                 || nodesSettled && health.state() == SlotHealth.State.UNSCHEDULABLE)
                         .map(SlotHealth::reason)
                         .findFirst()
-                        .or(() -> startObstacle(service, /* draining= */ true, now)
-                                .filter(any -> nodesSettled)));
+                        .or(() -> startObstacle(service, source, now).filter(any -> nodesSettled)));
     }
 
     /** Returns a start condition that the replacement would wait for, unless the dependency is starting or connecting. */
-    public Optional<String> startObstacle(Service service, boolean draining, Instant now) {
-        return unmetCondition(service, draining, now)
+    public Optional<String> startObstacle(Service service, String sourceNodeId, Instant now) {
+        return unmetCondition(service, sourceNodeId, now)
                 .filter(any -> view.nodes().all().stream()
                         .noneMatch(node -> node.getStatus().getState() == NodeStatus.State.UNKNOWN))
                 .filter(any -> !new DrainRules(view).slotHealth(now).dependsOnStartingService(service));
     }
 
-    /** A drain does not wait for a dependency that a drain has left without a node. */
-    public Optional<String> unmetCondition(Service service, boolean draining, Instant now) {
+    /**
+     * A drain does not wait for a dependency that the same drain has left without a node.
+     *
+     * @param sourceNodeId the node that the task leaves; empty to require all conditions
+     */
+    public Optional<String> unmetCondition(Service service, String sourceNodeId, Instant now) {
         return new StartOrder(view)
                 .obstacleForReplacement(service.getId())
-                .filter(any ->
-                        !draining || !new DrainRules(view).slotHealth(now).dependsOnServiceWithoutNode(service))
+                .filter(any -> !new DrainRules(view).isDrained(sourceNodeId)
+                        || !new DrainRules(view).slotHealth(now).dependsOnServiceDrainedFrom(service, sourceNodeId))
                 .map("the replacement "::concat);
     }
 

@@ -108,6 +108,7 @@ final class ServiceDrain {
     private boolean fitsNowhere(Task task) {
         Service revision = SpecsInUse.revisionOf(task, service);
         return unschedulable.stream().anyMatch(other -> other.getSpecVersion().equals(revision.getSpecVersion()))
+                && check.unmetCondition(service, task.getNodeId(), plan.now()).isEmpty()
                 && replacements(task).allMatch(unschedulable::contains)
                 && !(SpecsInUse.isUpdating(service)
                         && Outdated.test(task, revision, plan.view().nodes()::get));
@@ -143,7 +144,9 @@ final class ServiceDrain {
                         .filter(unschedulable::contains)
                         .map(task -> "task " + TaskNames.of(task) + " is pending: " + SlotHealthRules.reason(task))
                         .findFirst())
-                .or(() -> check.startObstacle(service, /* draining= */ true, plan.now())
+                .or(() -> remaining.stream()
+                        .findFirst()
+                        .flatMap(task -> check.startObstacle(service, task.getNodeId(), plan.now()))
                         .filter(any -> nodesSettled));
     }
 

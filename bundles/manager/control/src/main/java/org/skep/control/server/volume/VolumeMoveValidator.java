@@ -20,7 +20,6 @@ import org.skep.store.Store;
 import org.skep.store.View;
 import org.skep.store.placement.ImagePreparation;
 import org.skep.store.placement.ReplacementCheck;
-import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
 
 /** Checks that a volume's data can change its node. */
@@ -53,7 +52,7 @@ public record VolumeMoveValidator(View view) {
                                     node,
                                     task,
                                     SpecsInUse.revisionOf(task, service).getSpec())
-                            .or(() -> check.startObstacle(service, isDraining(task, node), Instant.now())
+                            .or(() -> check.startObstacle(service, sourceOf(task, node), Instant.now())
                                     .filter(any -> isWorking(task))))
                     .ifPresent(reason -> {
                         throw cannotRestart(task, reason);
@@ -61,15 +60,15 @@ public record VolumeMoveValidator(View view) {
         }
     }
 
-    private boolean isDraining(Task task, Node destination) {
-        return !task.getNodeId().equals(destination.getId()) && new DrainRules(view).isDrained(task.getNodeId());
+    private static String sourceOf(Task task, Node destination) {
+        return task.getNodeId().equals(destination.getId()) ? "" : task.getNodeId();
     }
 
     private boolean waitsForDependency(Task task, Node node) {
         return view.services()
                 .get(task.getServiceId())
                 .flatMap(service ->
-                        new ReplacementCheck(view).unmetCondition(service, isDraining(task, node), Instant.now()))
+                        new ReplacementCheck(view).unmetCondition(service, sourceOf(task, node), Instant.now()))
                 .isPresent();
     }
 
