@@ -1,5 +1,6 @@
 package org.skep.store;
 
+import java.time.Instant;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.skep.protocol.Times;
 import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.placement.Outdated;
+import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.placement.StaleStatus;
 import org.skep.store.volume.VolumeUse;
 
@@ -38,11 +40,14 @@ public record StartOrder(View view) {
     }
 
     /** Like {@link #obstacle}, for a task that starts a little later, when a crashing dependency has ended again. */
-    public Optional<String> obstacleForReplacement(String serviceId) {
+    public Optional<String> obstacleForReplacement(String serviceId, Instant now) {
         return obstacle(
                 serviceId,
                 task -> task.getCrashLoop().getFailures() == 0
-                        || task.getStatus().getState() != TaskState.STARTING);
+                        || task.getStatus().getState() == TaskState.RUNNING
+                                && !now.isBefore(SlotHealthRules.stableAt(
+                                        task,
+                                        view.services().get(task.getServiceId()).orElseThrow())));
     }
 
     private Optional<String> obstacle(String serviceId, Predicate<Task> isReliable) {
@@ -92,7 +97,10 @@ public record StartOrder(View view) {
                                         .filter(isReliable)
                                         .anyMatch(task -> isUp(task, TaskState.STARTING, requiredService))
                                 || hasFinished(tasks);
-                    case HEALTHY -> tasks.stream().anyMatch(task -> isUp(task, TaskState.RUNNING, requiredService));
+                    case HEALTHY ->
+                        tasks.stream()
+                                .filter(isReliable)
+                                .anyMatch(task -> isUp(task, TaskState.RUNNING, requiredService));
                     case COMPLETED -> completed(tasks, requiredService);
                     case UNRECOGNIZED -> true;
                 };

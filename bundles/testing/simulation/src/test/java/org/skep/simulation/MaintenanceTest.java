@@ -468,6 +468,24 @@ class MaintenanceTest {
         assertThat(hostsOf("app")).containsExactly("host1");
     }
 
+    @Test
+    void updateWaitsUntilCrashingDependencyKeepsRunning() {
+        createOnFirstHost("queue", "--replicas 1");
+        createOnFirstHost("app", "--depends-on queue");
+        crashFromNowOn("queue");
+        world.time.advance(30);
+        run("service update -d --force app");
+        new Faults(world).endAll();
+        for (int second = 0; second < 60 && hostsOf("queue").isEmpty(); second++) {
+            world.time.advance(1);
+        }
+
+        world.time.advance(3);
+        assertThat(world.observed.interrupted).isEmpty();
+        world.time.advance(10);
+        assertThat(world.observed.interrupted).containsExactly("app");
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

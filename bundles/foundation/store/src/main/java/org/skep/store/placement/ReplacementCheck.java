@@ -111,7 +111,7 @@ public final class ReplacementCheck {
      */
     public Optional<String> unmetCondition(Service service, String sourceNodeId, Instant now) {
         return new StartOrder(view)
-                .obstacleForReplacement(service.getId())
+                .obstacleForReplacement(service.getId(), now)
                 .filter(any -> !new DrainRules(view).isDrained(sourceNodeId)
                         || !new DrainRules(view).slotHealth(now).dependsOnServiceDrainedFrom(service, sourceNodeId))
                 .map("the replacement "::concat);

@@ -186,7 +186,11 @@ public final class UpdateSupervisor {
                 updateService(service, (tx, current) -> UpdateStates.withStopsFirstNote(current));
             }
             progress.refresh(store.view(), plan.affectedSlots());
-            new RollingUpdate(plan, progress).nextDeadline().ifPresent(moment -> scheduleWakeup(progress, moment));
+            // A restarted dependency becomes stable without a change in the store.
+            unmetDependency
+                    .map(any -> plan.now().plus(SLOW_POLL_INTERVAL))
+                    .or(new RollingUpdate(plan, progress)::nextDeadline)
+                    .ifPresent(moment -> scheduleWakeup(progress, moment));
         }
     }
 
@@ -260,7 +264,7 @@ public final class UpdateSupervisor {
     private Optional<String> unmetDependency(Service service) {
         return UpdateStates.isRollingBack(service)
                 ? Optional.empty()
-                : new StartOrder(store.view()).obstacleForReplacement(service.getId());
+                : new StartOrder(store.view()).obstacleForReplacement(service.getId(), timers.now());
     }
 
     private void recordDependencyWait(Service service, Optional<String> unmetDependency) throws InterruptedException {
