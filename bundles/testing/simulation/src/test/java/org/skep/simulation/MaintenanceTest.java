@@ -486,6 +486,16 @@ class MaintenanceTest {
         assertThat(world.observed.interrupted).containsExactly("app");
     }
 
+    @Test
+    void addedReplicaWithoutRoomDoesNotBlockUpdate() {
+        createOnFirstHost("web", "--replicas 3 --replicas-max-per-node 1");
+
+        assertFails("service update --no-resolve-image --replicas 4 --image web:2 web", "3 of 4 tasks are running");
+        assertThat(world.working("web"))
+                .hasSize(3)
+                .allMatch(container -> container.image().equals("web:2"));
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

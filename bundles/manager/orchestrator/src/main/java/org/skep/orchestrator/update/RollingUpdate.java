@@ -17,6 +17,7 @@ import org.skep.orchestrator.plan.TaskStates;
 import org.skep.orchestrator.restart.DelayedStartReconciler;
 import org.skep.orchestrator.restart.RestartSupervisor;
 import org.skep.protocol.CheckedUpdates;
+import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.placement.NodeRules;
@@ -56,14 +57,28 @@ final class RollingUpdate {
                 started.stream().filter(SlotUpdate::lacksNode).toList();
         if (!pending.isEmpty() && pending.size() < started.size() + waiting.size()) {
             long shortage = started.stream()
-                    .filter(slot -> slot.wasIdle(plan.service()))
-                    .count();
+                            .filter(slot -> slot.wasIdle(plan.service()))
+                            .count()
+                    + countAddedReplicas();
             Set<SlotKey> ignored = pending.stream()
                     .limit(shortage)
                     .map(slot -> slot.slot().key())
                     .collect(Collectors.toSet());
             started.removeIf(slot -> ignored.contains(slot.slot().key()));
         }
+    }
+
+    /** Counts the new tasks that have a node and replace no task. */
+    private long countAddedReplicas() {
+        Set<SlotKey> replaced = started.stream().map(slot -> slot.slot().key()).collect(Collectors.toSet());
+        Service service = plan.service();
+        return plan.view().tasks().ofService(service.getId()).stream()
+                .filter(task -> service.getSpec().hasReplicated()
+                        && TaskStates.isActive(task)
+                        && !TaskStates.isUnassigned(task))
+                .filter(task -> task.getSpecVersion().equals(service.getSpecVersion())
+                        && !replaced.contains(SlotKey.of(task, service)))
+                .count();
     }
 
     /** Returns whether a service without an update in progress needs one. */
