@@ -320,6 +320,7 @@ final class BackupRunner implements Runnable {
 
     private void stopTasks(Node node) throws InterruptedException {
         BackupNodes.requireActive(new BackupNodes(store.view()).withId(node.getId()), volume());
+        showStep("waiting for the images and the dependencies of the tasks");
         VolumeMoveValidator.prepareRestart(store, volume(), node, new VolumeNodes(broker, () -> {
             lease.keepAlive();
             checkNotEnded();
