@@ -160,7 +160,7 @@ final class Operation {
     /** New requirements may leave room for fewer tasks, but must not take a service down. */
     void deploy(Runnable command) {
         command.run();
-        world.time.advance(SETTLE_SECONDS);
+        settle();
         before.forEach((service, count) -> require(
                 count == 0
                         || world.workingSlots(service) > 0
@@ -179,7 +179,7 @@ final class Operation {
 
     /** Only a failure of the program itself is unpredictable, and may cost as many tasks as the parallelism. */
     private void checkLosses() {
-        world.time.advance(SETTLE_SECONDS);
+        settle();
         before.forEach((service, count) -> {
             ServiceSpec spec = specs.get(service);
             int lost = count - world.workingSlots(service);
@@ -196,6 +196,14 @@ final class Operation {
                 require(lost <= 0, "a task stops only if its replacement can run", service);
             }
         });
+    }
+
+    /** An update with delays and slow starts can take longer than the usual wait. */
+    private void settle() {
+        world.time.advance(SETTLE_SECONDS);
+        if (world.services().stream().anyMatch(SpecsInUse::isUpdating)) {
+            world.time.advance(SETTLE_SECONDS);
+        }
     }
 
     private void checkPlan() {

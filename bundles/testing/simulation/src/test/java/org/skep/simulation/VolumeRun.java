@@ -190,7 +190,7 @@ final class VolumeRun implements DataObserver {
                 .filter(host -> host.volumes.external.isEmpty())
                 .flatMap(host -> writesOn(host).stream())
                 .toList();
-        if (command("volume rm", "volume rm data")) {
+        if (volume().isPresent() && command("volume rm", "volume rm -f data")) {
             named.addAll(own);
             recordsLost = true;
             upToDate.clear();
