@@ -356,6 +356,22 @@ class StubEngineTest {
         task.close();
     }
 
+    @ParameterizedTest
+    @CsvSource({"2999-01-01T00:00:00+02:00, true", "2001-01-01T00:00:00Z, false"})
+    void detectsEngineRestartAlthoughNewerEventsFillTheHistory(String bridgeCreated, boolean disrupted)
+            throws Exception {
+        TaskDescription description = TaskBuilder.shell("exit 0").on("n1");
+        answers.countDown();
+        answer(200, container("exited", description).replace("\"ExitCode\": 3", "\"ExitCode\": 0"));
+        answer("/v1.45/events", () -> "{\"Action\": \"pull\"}\n".repeat(256));
+        answer("/v1.45/networks/bridge", () -> "{\"Created\": \"" + bridgeCreated + "\"}");
+        TaskController task = withoutEvents(description);
+        assertThat(task.adopt()).isTrue();
+        assertThat(task.exited().toCompletableFuture().get(60, TimeUnit.SECONDS))
+                .isEqualTo(new TaskExit(0, "", disrupted));
+        task.close();
+    }
+
     @Test
     void reportsOutOfMemoryOnlyOnFailure() throws Exception {
         TaskDescription description = TaskBuilder.shell("exit 0").on("n1");

@@ -5,8 +5,11 @@ import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Event;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +49,21 @@ record PastEvents(EngineGateway engine) {
                 .filter(event -> event.getActor() != null
                         && container.id().equals(event.getActor().getId()))
                 .toList();
-        return complete && own.isEmpty() && events.size() < KEPT_EVENTS ? Optional.empty() : Optional.of(own);
+        return complete && own.isEmpty() && (events.size() < KEPT_EVENTS || hasStartedAfter(container.endedAt()))
+                ? Optional.empty()
+                : Optional.of(own);
+    }
+
+    /** The engine creates its default bridge network at each start, unless that network is turned off. */
+    private boolean hasStartedAfter(Instant time) {
+        try {
+            String created = engine.callUninterruptibly(client -> engine.raw().get("/networks/bridge", Map.of()))
+                    .path("Created")
+                    .asText();
+            return OffsetDateTime.parse(created).toInstant().isAfter(time);
+        } catch (DockerException | DateTimeParseException e) {
+            return false;
+        }
     }
 
     private static String format(Instant time) {
