@@ -24,7 +24,6 @@ import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.SlotHealthRules;
 import org.skep.protocol.placement.StaleStatus;
-import org.skep.store.volume.VolumeUse;
 
 /**
  * Evaluates service dependencies ({@code depends_on}). The result is derived from the store, so the order also applies
@@ -121,7 +120,7 @@ public record StartOrder(View view) {
      */
     private boolean isUp(Task task, TaskState minState, Service service) {
         TaskState state = task.getStatus().getState();
-        return VolumeUse.isActive(task)
+        return isActive(task)
                 && state.getNumber() >= minState.getNumber()
                 && state.getNumber() <= TaskState.RUNNING_VALUE
                 && (isUpToDate(task, service) || isPaused(service))
@@ -130,6 +129,10 @@ public record StartOrder(View view) {
                         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY)
                         .filter(node -> !StaleStatus.test(task, node))
                         .isPresent();
+    }
+
+    private static boolean isActive(Task task) {
+        return task.getDesiredState().getNumber() <= TaskState.COMPLETE_VALUE;
     }
 
     private static boolean isPaused(Service service) {
@@ -152,7 +155,7 @@ public record StartOrder(View view) {
 
     /** Returns whether a service's tasks have exited and none of them will run again. */
     private static boolean hasFinished(Collection<Task> tasks) {
-        return tasks.stream().noneMatch(task -> VolumeUse.isActive(task) && !completed(task))
+        return tasks.stream().noneMatch(task -> isActive(task) && !completed(task))
                 && tasks.stream().map(task -> task.getStatus().getState()).anyMatch(EXITED::contains);
     }
 
