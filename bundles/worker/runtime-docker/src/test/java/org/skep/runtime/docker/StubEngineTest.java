@@ -357,7 +357,7 @@ class StubEngineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2999-01-01T00:00:00+02:00, true", "2001-01-01T00:00:00Z, false"})
+    @CsvSource({"2999-01-01T00:00:00+02:00, true", "no bridge, true", "2001-01-01T00:00:00Z, false"})
     void detectsEngineRestartAlthoughNewerEventsFillTheHistory(String bridgeCreated, boolean disrupted)
             throws Exception {
         TaskDescription description = TaskBuilder.shell("exit 0").on("n1");
@@ -369,6 +369,24 @@ class StubEngineTest {
         assertThat(task.adopt()).isTrue();
         assertThat(task.exited().toCompletableFuture().get(60, TimeUnit.SECONDS))
                 .isEqualTo(new TaskExit(0, "", disrupted));
+        task.close();
+    }
+
+    @Test
+    void retriesAdoptionIfEngineFailsToListItsEvents() {
+        TaskDescription description = TaskBuilder.shell("exit 0").on("n1");
+        answers.countDown();
+        answer(200, container("exited", description).replace("\"ExitCode\": 3", "\"ExitCode\": 0"));
+        server.createContext("/v1.45/events", exchange -> {
+            exchange.sendResponseHeaders(500, -1);
+            exchange.close();
+        });
+        TaskController task = withoutEvents(description);
+        assertThatThrownBy(task::adopt)
+                .asInstanceOf(type(SkepException.class))
+                .extracting(SkepException::code)
+                .isEqualTo(RuntimeDriver.UNAVAILABLE);
+        assertThat(task.exited()).isNotDone();
         task.close();
     }
 

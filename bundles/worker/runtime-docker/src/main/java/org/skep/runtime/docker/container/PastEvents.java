@@ -21,7 +21,7 @@ record PastEvents(EngineGateway engine) {
     private static final int KEPT_EVENTS = 256;
     private static final long TIMEOUT_SECONDS = 5;
 
-    /** Returns the container's remaining events, or empty if the engine has lost them in a restart. */
+    /** Returns the container's remaining events, or empty if the engine may have lost them in a restart. */
     Optional<List<Event>> of(ContainerSnapshot container) {
         List<Event> events = new CopyOnWriteArrayList<>();
         ResultCallback.Adapter<Event> reader = new ResultCallback.Adapter<>() {
@@ -30,7 +30,7 @@ record PastEvents(EngineGateway engine) {
                 events.add(event);
             }
         };
-        boolean complete = false;
+        boolean complete;
         try {
             complete = engine.call(DockerClient::eventsCmd)
                     .withSince(format(container.startedAt()))
@@ -39,28 +39,29 @@ record PastEvents(EngineGateway engine) {
                     .awaitCompletion(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (DockerException e) {
-            // A proxy in front of the engine may forbid the request, which proves no restart.
-            return Optional.of(List.of());
+            throw engine.unavailable("the request for its events was interrupted", e);
         } catch (RuntimeException e) {
             throw engine.unavailable(EngineErrors.toLine(e), e);
+        }
+        if (!complete) {
+            throw engine.unavailable("the request for its events timed out", null);
         }
         List<Event> own = events.stream()
                 .filter(event -> event.getActor() != null
                         && container.id().equals(event.getActor().getId()))
                 .toList();
-        return complete && own.isEmpty() && (events.size() < KEPT_EVENTS || hasStartedAfter(container.endedAt()))
+        return own.isEmpty() && (events.size() < KEPT_EVENTS || !hasRunSince(container.endedAt()))
                 ? Optional.empty()
                 : Optional.of(own);
     }
 
     /** The engine creates its default bridge network at each start, unless that network is turned off. */
-    private boolean hasStartedAfter(Instant time) {
+    private boolean hasRunSince(Instant time) {
         try {
             String created = engine.callUninterruptibly(client -> engine.raw().get("/networks/bridge", Map.of()))
                     .path("Created")
                     .asText();
-            return OffsetDateTime.parse(created).toInstant().isAfter(time);
+            return OffsetDateTime.parse(created).toInstant().isBefore(time);
         } catch (DockerException | DateTimeParseException e) {
             return false;
         }
