@@ -2,12 +2,9 @@ package org.skep.runtime.docker.container;
 
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
-import com.github.dockerjava.api.model.Event;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -34,15 +31,6 @@ public final class ContainerLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(ContainerLifecycle.class);
     private static final TaskRuntimeStatus NO_CONTAINER = new TaskRuntimeStatus("", 0, List.of());
 
-    /** INT, QUIT, KILL, TERM. */
-    private static final Set<String> STOP_SIGNALS = Set.of("2", "3", "9", "15");
-
-    /**
-     * Added to the task's stop grace period, because an engine that shuts down has its own grace period, and then needs
-     * time to kill the remaining containers.
-     */
-    private static final Duration ENGINE_SHUTDOWN_MARGIN = Duration.ofSeconds(30);
-
     /**
      * How long to wait for the OOM status after an exit. The engine is notified of a container's exit and of its OOM
      * kill separately, in either order.
@@ -59,6 +47,7 @@ public final class ContainerLifecycle {
     private final Executor inspectExecutor;
     private final Executor stopExecutor;
     private final Work stopAction;
+    private final StopSignals signals;
     private final CompletableFuture<TaskExit> exit = new CompletableFuture<>();
 
     /** Completes when the container is first healthy, or exits. */
@@ -87,9 +76,6 @@ public final class ContainerLifecycle {
     /** Whether this driver requested the stop. */
     private volatile boolean stopping;
 
-    /** When the container last received a stop signal. */
-    private volatile Optional<Instant> signalled = Optional.empty();
-
     /** Why this driver stops the task as unhealthy; otherwise empty. */
     private volatile String unhealthyReason = "";
 
@@ -113,6 +99,7 @@ public final class ContainerLifecycle {
         this.inspectExecutor = inspectExecutor;
         this.stopExecutor = stopExecutor;
         this.stopAction = stopAction;
+        this.signals = new StopSignals(task);
         exit.thenRun(() -> healthyOrExited.complete(null));
     }
 
@@ -167,11 +154,7 @@ public final class ContainerLifecycle {
     /** Records a container that was started in this daemon run or an earlier one. */
     void onAdopted(ContainerSnapshot container) {
         if (container.hasEnded() && container.exitCode() == 0) {
-            // An engine that shuts down signals its containers, and loses those events.
-            signalled = new PastEvents(engine)
-                    .of(container)
-                    .map(this::findLastStopSignal)
-                    .orElse(Optional.of(container.endedAt()));
+            signals.recover(new PastEvents(engine), container);
         }
         started = true;
         update(container);
@@ -238,27 +221,11 @@ public final class ContainerLifecycle {
 
     // Called by the thread that reads the engine's events. These methods must not block.
 
-    /**
-     * Handles a kill event. Records the time if the signal may stop the container. With a custom stop signal, any
-     * signal counts.
-     */
+    /** Handles a kill event. */
     public void signalled(String signalNumber) {
-        if (!isAwaitingResume() && mayStop(signalNumber)) {
-            signalled = Optional.of(Instant.now());
+        if (!isAwaitingResume()) {
+            signals.record(signalNumber);
         }
-    }
-
-    private boolean mayStop(String signalNumber) {
-        return STOP_SIGNALS.contains(signalNumber)
-                || !task.container().stopSignal().isEmpty();
-    }
-
-    private Optional<Instant> findLastStopSignal(List<Event> events) {
-        return events.stream()
-                .filter(event -> "kill".equals(event.getAction())
-                        && mayStop(event.getActor().getAttributes().getOrDefault("signal", "")))
-                .map(event -> Instant.ofEpochSecond(event.getTime()))
-                .max(Instant::compareTo);
     }
 
     /** @param time the time of the event by the engine's clock */
@@ -434,16 +401,8 @@ public final class ContainerLifecycle {
                 container.exitCode(), reason, reason.isEmpty() && wasStoppedExternally(container.endedAt()));
     }
 
-    /**
-     * Whether a recent stop signal from outside Skep, such as from an engine shutdown, caused the exit. If the program
-     * ran much longer than its grace period after the signal, the signal was not the cause.
-     */
     private boolean wasStoppedExternally(Instant endedAt) {
-        Duration window = task.container().stopGracePeriod().plus(ENGINE_SHUTDOWN_MARGIN);
-        return !stopping
-                && signalled
-                        .filter(time -> Duration.between(time, endedAt).compareTo(window) < 0)
-                        .isPresent();
+        return !stopping && signals.causedExit(endedAt);
     }
 
     /**
