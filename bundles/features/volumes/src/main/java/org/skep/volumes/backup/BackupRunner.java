@@ -14,6 +14,7 @@ import org.skep.control.server.volume.BackupTargets;
 import org.skep.control.server.volume.RetentionGuard;
 import org.skep.control.server.volume.VolumeMoveValidator;
 import org.skep.control.server.volume.VolumeNodes;
+import org.skep.control.server.volume.VolumeRestart;
 import org.skep.control.support.ControlErrors;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.FeatureLevel;
@@ -321,7 +322,7 @@ final class BackupRunner implements Runnable {
     private void stopTasks(Node node) throws InterruptedException {
         BackupNodes.requireActive(new BackupNodes(store.view()).withId(node.getId()), volume());
         showStep("waiting for the images and the dependencies of the tasks");
-        VolumeMoveValidator.prepareRestart(store, volume(), node, new VolumeNodes(broker, () -> {
+        VolumeRestart.prepare(store, volume(), node, new VolumeNodes(broker, () -> {
             lease.keepAlive();
             checkNotEnded();
         }));

@@ -17,6 +17,7 @@ import org.skep.control.server.NodeCall;
 import org.skep.control.server.volume.OutdatedCopies;
 import org.skep.control.server.volume.VolumeMoveValidator;
 import org.skep.control.server.volume.VolumeNodes;
+import org.skep.control.server.volume.VolumeRestart;
 import org.skep.protocol.DeletionRules;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
@@ -160,7 +161,7 @@ final class VolumeMoveRun {
         transferred.set(0);
         for (Volume volume : volumes()) {
             inspect(volume, source, destination);
-            VolumeMoveValidator.prepareRestart(store, volume, destination, nodes);
+            VolumeRestart.prepare(store, volume, destination, nodes);
         }
         long total =
                 sourceData.values().stream().mapToLong(VolumeData::getSizeBytes).sum();
@@ -240,7 +241,7 @@ final class VolumeMoveRun {
         }
         for (Volume volume : volumes()) {
             new VolumeMoveValidator(store.view()).requireTasksCanRun(volume, node(move.getToNodeId()));
-            VolumeMoveValidator.prepareRestart(store, volume, node(move.getToNodeId()), nodes);
+            VolumeRestart.prepare(store, volume, node(move.getToNodeId()), nodes);
             nodes.requireOnlyTasks(node(move.getFromNodeId()), Names.of(volume));
         }
     }

@@ -1,25 +1,15 @@
 package org.skep.control.server.volume;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
 import org.skep.api.SkepException;
-import org.skep.control.server.node.NodeOperations;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
-import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskNames;
-import org.skep.protocol.TaskState;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
-import org.skep.store.SpecsInUse;
-import org.skep.store.Store;
 import org.skep.store.View;
-import org.skep.store.placement.ImagePreparation;
-import org.skep.store.placement.ReplacementCheck;
 import org.skep.store.volume.VolumeUse;
 
 /** Checks that a volume's data can change its node. */
@@ -36,82 +26,9 @@ public record VolumeMoveValidator(View view) {
     /** Running tasks must not stop for an operation after which their replacements could not start. */
     public void requireTasksCanRun(Volume volume, Node node) {
         requireAvailable(node);
-        requireReplacements(
-                new VolumeUse(view)
-                        .tasks(volume).stream().filter(VolumeUse::isActive).toList(),
-                node);
-    }
-
-    private void requireReplacements(List<Task> tasks, Node node) {
-        ReplacementCheck check = new ReplacementCheck(view);
-        for (Task task : tasks) {
-
-            view.services()
-                    .get(task.getServiceId())
-                    .flatMap(service -> check.reserveOn(
-                                    node,
-                                    task,
-                                    SpecsInUse.revisionOf(task, service).getSpec())
-                            .or(() -> check.startObstacle(service, sourceOf(task, node), Instant.now())
-                                    .filter(any -> isWorking(task))))
-                    .ifPresent(reason -> {
-                        throw cannotRestart(task, reason);
-                    });
-        }
-    }
-
-    private static String sourceOf(Task task, Node destination) {
-        return task.getNodeId().equals(destination.getId()) ? "" : task.getNodeId();
-    }
-
-    private boolean waitsForDependency(Task task, Node node) {
-        return view.services()
-                .get(task.getServiceId())
-                .flatMap(service ->
-                        new ReplacementCheck(view).unmetCondition(service, sourceOf(task, node), Instant.now()))
-                .isPresent();
-    }
-
-    private boolean isWorking(Task task) {
-        return VolumeUse.isActive(task)
-                && task.getStatus().getState() == TaskState.RUNNING
-                && !new VolumeUse(view).mustStop(task);
-    }
-
-    /** Waits for dependencies and images. Call this before the volume's tasks stop to start again on the node. */
-    public static void prepareRestart(Store store, Volume volume, Node node, VolumeNodes nodes)
-            throws InterruptedException {
-        VolumeUse use = new VolumeUse(store.view());
-        List<Task> tasks = use.tasks(volume).stream()
-                .filter(new VolumeMoveValidator(use.view())::isWorking)
-                .toList();
-        for (Task task : tasks) {
-            ServiceSpec spec = ServiceSpec.newBuilder()
-                    .setTask(use.replacement(task).getSpec())
-                    .build();
-            try (ImagePreparation check = new ImagePreparation(nodes.broker(), spec, List.of(task), Instant.now())) {
-                VolumeNodes.Poll<ImagePreparation.Result> poll = timeout -> {
-                    View view = store.view();
-                    VolumeMoveValidator current = new VolumeMoveValidator(view);
-                    current.requireReplacements(tasks, NodeOperations.findByNameOrId(view, node.getId()));
-                    if (tasks.stream().anyMatch(each -> current.waitsForDependency(each, node))) {
-                        Thread.sleep(timeout.toMillis());
-                        return Optional.empty();
-                    }
-                    return check.await(view, List.of(node), timeout);
-                };
-                String error = nodes.await(node, poll, () -> 0).error();
-                if (!error.isEmpty()) {
-                    throw cannotRestart(task, error);
-                }
-            }
-        }
-    }
-
-    private static SkepException cannotRestart(Task task, String reason) {
-        return refused(
-                "service " + task.getServiceAnnotations().getName() + " could not start again, because " + reason,
-                "remove the cause, or scale the service to 0 first");
+        new VolumeRestart(view, volume, node)
+                .requireReplacements(new VolumeUse(view)
+                        .tasks(volume).stream().filter(VolumeUse::isActive).toList());
     }
 
     /** Like {@link #requireTasksCanRun}, but only if the data changes its node while a task runs elsewhere. */

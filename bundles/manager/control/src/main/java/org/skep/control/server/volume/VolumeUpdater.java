@@ -86,7 +86,7 @@ record VolumeUpdater(ManagerStore store) {
             }
             if (new VolumeUse(store.view()).liveTasks(volume).stream().anyMatch(task -> !task.getNodeId()
                     .equals(node.getId()))) {
-                VolumeMoveValidator.prepareRestart(store.awaitStore(), volume, node, nodes);
+                VolumeRestart.prepare(store.awaitStore(), volume, node, nodes);
                 lease.stopTasks();
             }
             if (!tracked) {
