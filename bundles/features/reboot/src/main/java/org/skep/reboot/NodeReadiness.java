@@ -143,7 +143,7 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
     }
 
     /** Has the node pull the images of the tasks that return to it. A broken runtime may need the reboot. */
-    Optional<String> images(NodeRequestBroker broker) throws InterruptedException {
+    Optional<String> images(NodeRequestBroker broker, boolean moveVolumes) throws InterruptedException {
         for (Map.Entry<Service, List<Task>> entry : workingTasks().entrySet()) {
             List<Task> tasks = entry.getValue();
             ServiceSpec spec =
@@ -151,7 +151,9 @@ record NodeReadiness(View view, Consensus.Status raft, Node node, Instant now) {
             boolean returns = tasks.stream().anyMatch(new DrainRules(view)::hasData)
                     || new ReplacementCheck(view)
                             .destinations(tasks, spec).stream().allMatch(node::equals);
-            if (returns && NodeRules.isHealthy(node)) {
+            boolean leaves =
+                    moveVolumes && tasks.stream().allMatch(task -> new DrainRules(view).movesData(task, node.getId()));
+            if (returns && !leaves && NodeRules.isHealthy(node)) {
                 try (ImagePreparation image = new ImagePreparation(broker, spec, tasks, now)) {
                     String error = image.await(view, List.of(node), PULL_TIMEOUT)
                             .map(ImagePreparation.Result::error)

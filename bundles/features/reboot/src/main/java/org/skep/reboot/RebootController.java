@@ -187,7 +187,8 @@ public final class RebootController implements Controller {
     }
 
     private Reboot prepare(Reboot reboot, NodeReadiness readiness) throws InterruptedException {
-        Optional<String> missing = readiness.images(store.broker());
+        Optional<String> missing =
+                readiness.images(store.broker(), reboot.plan().moveVolumes());
         if (missing.isPresent()) {
             return reboot.fail(missing.get(), readiness.now());
         }

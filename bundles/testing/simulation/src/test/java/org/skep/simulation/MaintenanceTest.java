@@ -496,6 +496,15 @@ class MaintenanceTest {
                 .allMatch(container -> container.image().equals("web:2"));
     }
 
+    @Test
+    void rebootRequiresNoLocalImageForTaskThatMoves() {
+        createOnFirstHost("db", VOLUME);
+        first.removeImages();
+        first.reachesRegistry = false;
+        run("node reboot -f --move-volumes host1");
+        assertThat(hostsOf("db")).hasSize(1).doesNotContain("host1");
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);
