@@ -497,6 +497,19 @@ class MaintenanceTest {
     }
 
     @Test
+    void updateNamesGlobalTaskThatKeepsItsRevision() {
+        createOnFirstHost("agent", "--mode global");
+        run("node update --availability pause host2");
+        assertThat(run("service update --no-resolve-image --image agent:2 agent"))
+                .contains("agent.host2 keeps its old revision");
+        run("node update --availability active host2");
+        world.time.advance(20);
+        assertThat(world.working("agent"))
+                .hasSize(3)
+                .allMatch(container -> container.image().equals("agent:2"));
+    }
+
+    @Test
     void rebootRequiresNoLocalImageForTaskThatMoves() {
         createOnFirstHost("db", VOLUME);
         first.removeImages();

@@ -9,6 +9,7 @@ import org.skep.api.command.Session;
 import org.skep.control.Control;
 import org.skep.control.Logs;
 import org.skep.control.status.DeploymentStatus;
+import org.skep.control.status.ServiceState;
 import org.skep.control.status.ServiceStatus;
 import org.skep.control.status.UnavailableNodes;
 import org.skep.protocol.Task;
@@ -48,6 +49,17 @@ public record FailureReport(Control control, Session session) {
             lines.forEach(session.err()::println);
             session.err().flush();
         }
+    }
+
+    /** An update of a global service completes without the nodes that take no new tasks. */
+    void warnAboutOldTasks(DeploymentStatus status) {
+        status.services().stream()
+                .map(ServiceStatus::serviceState)
+                .filter(ServiceState::global)
+                .flatMap(service -> service.slots().stream())
+                .filter(slot -> !slot.counts() && slot.task().getDesiredState() == TaskState.RUNNING)
+                .forEach(slot -> session.err()
+                        .println("WARNING! Task " + slot.name() + " keeps its old revision until its node is active"));
     }
 
     /**

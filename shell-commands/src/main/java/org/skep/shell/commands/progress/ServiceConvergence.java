@@ -35,6 +35,7 @@ public record ServiceConvergence(Control control, InstantSource clock, Session s
                 new FailureReport(control, session).print(status);
                 throw notConverged(name, status);
             }
+            new FailureReport(control, session).warnAboutOldTasks(status);
         } catch (InterruptedException e) {
             throw new StillRunning(
                     "Operation continuing in background.\nUse `service ps " + name + "` to check progress.");

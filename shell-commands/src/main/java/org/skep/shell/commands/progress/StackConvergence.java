@@ -53,6 +53,7 @@ public record StackConvergence(
                 new FailureReport(control, session).print(status);
                 throw notConverged(stack, status);
             }
+            new FailureReport(control, session).warnAboutOldTasks(status);
             if (status.services().stream()
                     .anyMatch(service -> service.serviceState().awaitsPromotion())) {
                 session.out()
