@@ -34,6 +34,7 @@ public final class TaskAgent implements ManagerSession.Events {
     public final TaskAttachments attachments;
     public final ManagerSession session;
 
+    private final SecretCache secretCache = new SecretCache();
     private final Loop loop;
     private final NetworkMapCache networks;
     private final StatusReporter reporter;
@@ -48,9 +49,7 @@ public final class TaskAgent implements ManagerSession.Events {
         LogArchive archive = new LogArchive(config.stateDir(), id, time.loops.clock());
         TaskTemplates.NodeFields fields = new TaskTemplates.NodeFields(config.hostname(), "linux", "x86_64");
         TaskSecretFiles secrets = new TaskSecretFiles(
-                new SecretsDirectory(config::stateDir, id),
-                drivers,
-                new SecretRenderer(new SecretCache(), () -> fields));
+                new SecretsDirectory(config::stateDir, id), drivers, new SecretRenderer(secretCache, () -> fields));
         attachments = new TaskAttachments(drivers, networks, () -> false);
         session = new ManagerSession(loop, executor, id, () -> 1, this);
         reporter = new StatusReporter(loop, session::abandon);
@@ -92,6 +91,7 @@ public final class TaskAgent implements ManagerSession.Events {
     public void assignments(AssignmentsMessage message) {
         networks.update(message);
         orphans.whenIdle(() -> {
+            secretCache.apply(message);
             tasks.apply(message);
             if (message.getType() == AssignmentsMessage.Type.COMPLETE) {
                 orphans.onCompleteAssignments();

@@ -35,8 +35,9 @@ class MaintenanceTest {
     }
 
     @Test
-    void drainMovesTaskWithItsData() {
-        createOnFirstHost("db", VOLUME);
+    void drainMovesTaskWithItsDataAndSecret() {
+        world.run(Clients.ADMIN, "secret create key -", "content");
+        createOnFirstHost("db", VOLUME + " --secret key");
 
         run("node drain --wait host1");
 
