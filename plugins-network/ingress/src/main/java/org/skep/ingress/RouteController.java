@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Component;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.Index;
 import org.skep.api.swarm.Resource;
+import org.skep.api.swarm.ServiceDefinition;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmChanges;
@@ -49,8 +51,11 @@ public final class RouteController implements Controller {
 
     private final WorkQueue queue = new WorkQueue(this::affectedHosts);
 
-    /** The host names that unsuccessful releases protected in the last call. A protection can end without a change. */
-    private List<String> replacedHosts = List.of();
+    /** The services that unsuccessful releases had replaced in the last call. The list can shrink without a change. */
+    private List<ServiceDefinition> replaced = List.of();
+
+    /** The IDs of the services that were replacing tasks, and still had old tasks, in the last call. */
+    private Set<String> withOldTasks = Set.of();
 
     @Override
     public String name() {
@@ -82,18 +87,27 @@ public final class RouteController implements Controller {
     private Collection<String> affectedHosts(SwarmChanges changes) {
         SwarmView view = changes.view();
         Set<String> hosts = new HashSet<>(changes.resourceNames(Site.TYPE));
+        List<String> replacing =
+                view.servicesBy(REPLACING_TASKS).stream().map(ServiceInfo::id).toList();
+        Set<String> before = withOldTasks;
+        withOldTasks = replacing.stream()
+                .filter(id -> RouteTable.hasOldTasks(view, id))
+                .collect(Collectors.toSet());
         Stream.concat(
                         changes.serviceIds().stream(),
-                        view.servicesBy(REPLACING_TASKS).stream().map(ServiceInfo::id))
+                        replacing.stream().filter(id -> before.contains(id) != withOldTasks.contains(id)))
                 .flatMap(id -> RouteTable.hostsOf(view, id))
                 .forEach(hosts::add);
         if (changes.complete()) {
             IngressSettings.dashboard(view).map(Route::host).ifPresent(hosts::add);
         }
-        hosts.addAll(replacedHosts);
-        replacedHosts =
-                view.replacedDefinitions().stream().flatMap(RouteTable::hosts).toList();
-        hosts.addAll(replacedHosts);
+        List<ServiceDefinition> current = view.replacedDefinitions();
+        if (!hosts.isEmpty() || !current.equals(replaced)) {
+            Stream.concat(replaced.stream(), current.stream())
+                    .flatMap(RouteTable::hosts)
+                    .forEach(hosts::add);
+        }
+        replaced = current;
         return hosts;
     }
 

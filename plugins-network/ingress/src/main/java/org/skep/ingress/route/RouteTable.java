@@ -136,6 +136,11 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
         return service.updateState() == ServiceInfo.UpdateState.UPDATING && isPromoted(service);
     }
 
+    public static boolean hasOldTasks(SwarmView view, String serviceId) {
+        return view.tasks(serviceId).stream()
+                .anyMatch(task -> task.outdated() && task.state() == TaskInfo.State.RUNNING);
+    }
+
     private static boolean isPromoted(ServiceInfo service) {
         return service.effectiveDefinition().equals(service.definition());
     }
@@ -161,9 +166,8 @@ public record RouteTable(List<Site> sites, List<Ignored> ignored) {
                         .findFirst()
                         .orElse(route))
                 .toList();
-        boolean hasOldTasks = view.tasks(service.id()).stream()
-                .anyMatch(task -> task.outdated() && task.state() == TaskInfo.State.RUNNING);
-        return new ServingRoutes(hasOldTasks ? (old.equals(next) ? stored : old) : next, next, true);
+        return new ServingRoutes(
+                hasOldTasks(view, service.id()) ? (old.equals(next) ? stored : old) : next, next, true);
     }
 
     private static boolean protectsInSameWays(RouteOptions changed, RouteOptions served) {
