@@ -1,6 +1,7 @@
 package org.skep.shell.commands.stack;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,9 @@ import org.skep.shell.commands.progress.WaitLoop;
  */
 record ReleaseWaiter(Control control, InstantSource clock, Session session, String stack) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    /** A release stays in progress if a service fails for a reason that the release has not caused. */
+    private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(20);
 
     /** @throws SkepException {@code ROLLED_BACK} or {@code NOT_CONVERGED} */
     void await(List<StackChange> changes, boolean rollbackOnFailure, boolean quiet) throws InterruptedException {
@@ -48,7 +52,12 @@ record ReleaseWaiter(Control control, InstantSource clock, Session session, Stri
             failure = Optional.of(e);
         }
         boolean mayAwaitPromotion = failure.isEmpty();
-        StackRelease release = awaitResult(number, () -> mayAwaitPromotion && hasCanariesToPromote());
+        Instant deadline = clock.instant().plus(RESULT_TIMEOUT);
+        StackRelease release = awaitResult(
+                number,
+                () -> mayAwaitPromotion
+                        ? hasCanariesToPromote()
+                        : clock.instant().isAfter(deadline));
         switch (release.getResult()) {
             case ROLLED_BACK -> throw rolledBack(number, release);
             case FAILED -> throw failure.orElseGet(() -> notConverged(release.getReason()));

@@ -10,6 +10,7 @@ import org.skep.control.status.DeploymentStatus;
 import org.skep.control.status.DeploymentTracker;
 import org.skep.control.status.Goal;
 import org.skep.control.status.ServiceState;
+import org.skep.control.status.SlotStatus;
 import org.skep.protocol.Service;
 import org.skep.protocol.Times;
 import org.skep.protocol.revision.Revision;
@@ -17,8 +18,10 @@ import org.skep.protocol.revision.StackRelease;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
+import org.skep.store.volume.DrainRules;
+import org.skep.store.volume.VolumeUse;
 
-/** Decides the result of one release, by the rules of the commands that wait for a stack. Not thread-safe. */
+/** Decides the result of one release from the services that the release has changed. Not thread-safe. */
 final class ReleaseTracker {
     private final DeploymentTracker tracker = new DeploymentTracker(DeploymentTracker.Options.DEFAULT);
     private final Set<String> observed = new HashSet<>();
@@ -28,16 +31,13 @@ final class ReleaseTracker {
 
     /** Returns empty while the release is in progress. */
     Optional<Verdict> evaluate(Revision revision, View view, Instant now) {
-        Set<String> changed = Set.copyOf(revision.getRelease().getChangedServicesList());
-        List<ServiceState> services = revision.getStack().getServicesList().stream()
-                .flatMap(spec -> view.services().named(spec.getAnnotations().getName()).stream())
+        List<ServiceState> services = revision.getRelease().getChangedServicesList().stream()
+                .flatMap(name -> view.services().named(name).stream())
                 .map(service -> stateOf(service, view, now))
-                // A deploy retries the paused services that it names, so any other paused service is not its failure.
-                .filter(service -> changed.contains(service.name()) || !service.paused())
                 .toList();
         for (ServiceState service : services) {
             // These failures are final, so the release does not wait for the other services.
-            if (changed.contains(service.name()) && (service.paused() || service.rolledBack())) {
+            if (service.paused() || service.rolledBack()) {
                 String message = service.paused() ? service.reason() : service.rollbackReason();
                 return failed(service.name() + ": " + message);
             }
@@ -46,23 +46,21 @@ final class ReleaseTracker {
         services.forEach(service -> observed.add(service.name()));
         observed.addAll(tracker.missingDependencies());
         Set<String> members = services.stream().map(ServiceState::name).collect(Collectors.toSet());
-        for (ServiceState service : services) {
-            tracker.observe(changed.contains(service.name()) ? Goal.CHANGED : Goal.RUNNING, service, now);
-        }
+        services.forEach(service -> tracker.observe(Goal.CHANGED, service, now));
         observed.stream()
                 .filter(name -> !members.contains(name))
                 .flatMap(name -> view.services().named(name).stream())
                 .forEach(dependency -> tracker.observe(Goal.DEPENDENCY, stateOf(dependency, view, now), now));
         DeploymentStatus status = tracker.status(now);
-        if (status.result() == DeploymentStatus.Result.FAILED) {
-            return failed(status.causes().stream()
-                    .map(cause -> cause.name() + ": " + cause.reason())
-                    .collect(Collectors.joining("; ")));
+        String causes = status.causes().stream()
+                .filter(cause -> members.contains(cause.name()) && !isStoppedOnPurpose(cause.serviceState(), view))
+                .map(cause -> cause.name() + ": " + cause.reason())
+                .collect(Collectors.joining("; "));
+        if (!causes.isEmpty()) {
+            return failed(causes);
         }
         // A task can fail an update until the update has ended.
-        boolean updating =
-                services.stream().anyMatch(service -> changed.contains(service.name()) && service.updating());
-        return status.succeeded() && !updating
+        return status.succeeded() && services.stream().noneMatch(ServiceState::updating)
                 ? Optional.of(new Verdict(StackRelease.Result.SUCCEEDED, ""))
                 : Optional.empty();
     }
@@ -86,6 +84,18 @@ final class ReleaseTracker {
                         .noneMatch(change -> change.getRollbackTo() != 0
                                 && !Times.instant(change.getMeta().getCreatedAt())
                                         .isBefore(start));
+    }
+
+    /** Whether no task has failed, and a task waits for an operation on its volume, a drain or a reboot. */
+    private static boolean isStoppedOnPurpose(ServiceState service, View view) {
+        DrainRules drains = new DrainRules(view);
+        return service.lastFailure().isEmpty()
+                && service.slots().stream()
+                        .filter(slot -> !slot.runs())
+                        .map(SlotStatus::task)
+                        .anyMatch(task -> new VolumeUse(view).findHold(task).isPresent()
+                                || drains.isDrained(task.getDrainedNodeId())
+                                || drains.isDrained(task.getNodeId()));
     }
 
     private static ServiceState stateOf(Service service, View view, Instant now) {

@@ -154,10 +154,12 @@ final class ReleaseWriter {
     private void start(Revision.Builder revision, List<StackChange> changes, long previous) {
         // The unfinished updates of an earlier release, or of a user, now decide the result of this release.
         Set<String> changed = new TreeSet<>();
-        last.filter(found -> lastResult() == Result.IN_PROGRESS)
+        boolean onlyRetries = !changesSpecs(changes);
+        last.filter(found -> lastResult() == Result.IN_PROGRESS || onlyRetries)
                 .ifPresent(found -> changed.addAll(found.getRelease().getChangedServicesList()));
         changes.stream()
-                .filter(change -> change.hasAfter()
+                .filter(change -> !change.getAfter().equals(change.getBefore())
+                        || onlyRetries && change.hasAfter()
                         || tx.services()
                                 .get(change.getId())
                                 .filter(SpecsInUse::isUnfinished)
