@@ -7,6 +7,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.OnDemandJobs;
+import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
@@ -37,7 +38,9 @@ public final class SpecsInUse {
     /** Whether the old tasks restart in their own revision, because the update must not replace them now. */
     public static boolean keepsOldTasks(Service service) {
         return isOnTrial(service)
-                || isUnfinished(service) && service.getUpdateStatus().getState() == UpdateState.PAUSED;
+                || isUnfinished(service)
+                        && (service.getUpdateStatus().getState() == UpdateState.PAUSED
+                                || service.getUpdateStatus().getHeldBack());
     }
 
     private static boolean isOnTrial(Service service) {
@@ -100,6 +103,7 @@ public final class SpecsInUse {
                         && task.getJobIteration().equals(service.getJobStatus().getJobIteration()))
                 .toList();
         return OnDemandJobs.isOnDemand(spec)
+                || ProgramHistory.isSkipped(service)
                 || execution.size() >= spec.getReplicatedJob().getTotalCompletions()
                         && execution.stream().allMatch(task -> task.getStatus().getState() == TaskState.COMPLETE);
     }

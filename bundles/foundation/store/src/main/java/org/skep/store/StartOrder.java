@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.OnDemandJobs;
-import org.skep.protocol.PreStartSteps;
+import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDependency;
 import org.skep.protocol.ServiceDependency.Condition;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
-import org.skep.protocol.Times;
 import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus.UpdateState;
 import org.skep.protocol.placement.Outdated;
@@ -33,15 +33,22 @@ public record StartOrder(View view) {
 
     private static final Set<TaskState> EXITED = EnumSet.of(TaskState.COMPLETE, TaskState.FAILED);
 
-    /** Returns the unmet dependencies that prevent the service's tasks from starting, as a message. */
-    public Optional<String> obstacle(String serviceId) {
-        return obstacle(serviceId, task -> true);
+    /** Returns the unmet dependencies that prevent the task from starting, as a message. */
+    public Optional<String> obstacle(Task task) {
+        return view.services()
+                .get(task.getServiceId())
+                .flatMap(service -> obstacle(service, SpecsInUse.revisionOf(task, service), any -> true));
     }
 
-    /** Like {@link #obstacle}, for a task that starts a little later, when a crashing dependency has ended again. */
-    public Optional<String> obstacleForReplacement(String serviceId, Instant now) {
+    /**
+     * Like {@link #obstacle}, for a task that starts a little later, when a crashing dependency has ended again.
+     *
+     * @param revision the service with the specification of that task
+     */
+    public Optional<String> obstacleForReplacement(Service service, Service revision, Instant now) {
         return obstacle(
-                serviceId,
+                service,
+                revision,
                 task -> task.getCrashLoop().getFailures() == 0
                         || task.getStatus().getState() == TaskState.RUNNING
                                 && !now.isBefore(SlotHealthRules.stableAt(
@@ -49,29 +56,27 @@ public record StartOrder(View view) {
                                         view.services().get(task.getServiceId()).orElseThrow())));
     }
 
-    private Optional<String> obstacle(String serviceId, Predicate<Task> isReliable) {
-        List<String> unmet = view.services().get(serviceId).stream()
-                .flatMap(service -> service.getSpec().getDependsOnList().stream())
+    /** A revision that has run before waits neither for a job's next execution nor for a dependency's update. */
+    private Optional<String> obstacle(Service service, Service revision, Predicate<Task> isReliable) {
+        boolean isNew =
+                SpecsInUse.isUnfinished(service) && revision.getSpecVersion().equals(service.getSpecVersion());
+        boolean restarts =
+                !isNew && ProgramHistory.hasStarted(service, revision.getSpec().getTask());
+        List<String> unmet = revision.getSpec().getDependsOnList().stream()
                 .filter(dependency -> view.services()
                         .named(dependency.getService())
-                        .filter(requiredService ->
-                                !isMet(dependency.getCondition(), revisionFor(serviceId, requiredService), isReliable))
+                        .filter(required -> !isMet(dependency.getCondition(), required, restarts, isReliable))
                         .isPresent())
                 .map(StartOrder::describe)
                 .toList();
         return Optional.of("waits until " + String.join(" and ", unmet)).filter(message -> !unmet.isEmpty());
     }
 
-    /** Pre-start steps can take an hour. Meanwhile, a service that ran beside the old tasks may restart beside them. */
-    private Service revisionFor(String dependentId, Service required) {
-        Service dependent = view.services().get(dependentId).orElseThrow();
-        boolean ranBefore = !dependent.hasJobStatus()
-                && (!SpecsInUse.isUpdating(dependent) || UpdateHolds.isHeld(dependent))
-                && Times.instant(dependent.getMeta().getCreatedAt())
-                        .isBefore(Times.instant(required.getUpdateStatus().getStartedAt()));
-        return ranBefore && PreStartSteps.isBlocking(required) && !UpdateHolds.isHeld(required)
-                ? SpecsInUse.stable(required)
-                : required;
+    /** Returns whether the service's current specification has run to completion. */
+    public boolean hasCompleted(Service service) {
+        return !UpdateHolds.isHeld(service)
+                && minSlots(service.getSpec()) > 0
+                && completed(view.tasks().ofService(service.getId()), service);
     }
 
     private static String describe(ServiceDependency dependency) {
@@ -83,24 +88,22 @@ public record StartOrder(View view) {
                 };
     }
 
-    private boolean isMet(Condition condition, Service requiredService, Predicate<Task> isReliable) {
+    private boolean isMet(Condition condition, Service requiredService, boolean restarts, Predicate<Task> isReliable) {
         if (OnDemandJobs.isOnDemand(requiredService.getSpec())) {
             // The job's next run may be days away.
             return true;
         }
         Collection<Task> tasks = view.tasks().ofService(requiredService.getId());
+        // During an update, only the new tasks count for a first start.
+        Stream<Task> counted = tasks.stream()
+                .filter(isReliable)
+                .filter(task -> restarts || isUpToDate(task, requiredService) || isPaused(requiredService));
         return minSlots(requiredService.getSpec()) == 0
+                || ProgramHistory.isSkipped(requiredService)
                 || switch (condition) {
-                    case STARTED ->
-                        tasks.stream()
-                                        .filter(isReliable)
-                                        .anyMatch(task -> isUp(task, TaskState.STARTING, requiredService))
-                                || hasFinished(tasks);
-                    case HEALTHY ->
-                        tasks.stream()
-                                .filter(isReliable)
-                                .anyMatch(task -> isUp(task, TaskState.RUNNING, requiredService));
-                    case COMPLETED -> completed(tasks, requiredService);
+                    case STARTED -> counted.anyMatch(task -> isUp(task, TaskState.STARTING)) || hasFinished(tasks);
+                    case HEALTHY -> counted.anyMatch(task -> isUp(task, TaskState.RUNNING));
+                    case COMPLETED -> restarts || completed(tasks, requiredService);
                     case UNRECOGNIZED -> true;
                 };
     }
@@ -114,16 +117,12 @@ public record StartOrder(View view) {
         };
     }
 
-    /**
-     * Returns whether the task is at least in {@code minState} and has not ended. During an update only the new tasks
-     * count. If the update is paused, the remaining old tasks count too.
-     */
-    private boolean isUp(Task task, TaskState minState, Service service) {
+    /** Returns whether the task is at least in {@code minState} and has not ended. */
+    private boolean isUp(Task task, TaskState minState) {
         TaskState state = task.getStatus().getState();
         return isActive(task)
                 && state.getNumber() >= minState.getNumber()
                 && state.getNumber() <= TaskState.RUNNING_VALUE
-                && (isUpToDate(task, service) || isPaused(service))
                 && view.nodes()
                         .get(task.getNodeId())
                         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY)

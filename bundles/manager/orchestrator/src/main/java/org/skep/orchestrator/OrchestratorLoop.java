@@ -32,6 +32,7 @@ final class OrchestratorLoop implements Reconciler {
                 // The constraint enforcer must follow the service reconciler, which starts the updates that the
                 // enforcer checks for.
                 new ConstraintEnforcer(store),
+                new StartRecorder(store),
                 new TaskReaper(store));
     }
 

@@ -216,9 +216,7 @@ final class SchedulerLoop implements Reconciler {
                 .thenComparing(group -> !group.hasReplacements()));
         for (PendingGroup group : groups) {
             if (!group.blocked()) {
-                startOrder
-                        .obstacle(group.groupKey().key().id())
-                        .ifPresent(reason -> pendingTasks.blockOnDependencies(group, reason));
+                startOrder.obstacle(group.first()).ifPresent(reason -> pendingTasks.blockOnDependencies(group, reason));
             }
             if (group.waitingForDependencies()) {
                 group.takeTasksToUpdate().forEach(task -> decisions.recordDependencyWait(task, group.reason()));

@@ -51,6 +51,38 @@ class RollbackTest {
         assertThat(images("web")).containsExactly("app:good2");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"mode: replicated-job", "restart_policy: {condition: none}"})
+    void rollbackDoesNotRepeatTheMigration(String mode) {
+        deploy("", withMigration(mode, "good1", "good1"));
+        deploy("--rollback-on-failure", withMigration(mode, "good2", "crash2"));
+        assertThat(images("web")).containsExactly("app:good1");
+        assertThat(world.log)
+                .filteredOn(line -> line.contains("starts: app_migrate"))
+                .hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mode: replicated-job", "restart_policy: {condition: none}"})
+    void oldTasksRestartAfterFailedMigration(String mode) {
+        String others = ", front: {image: front, depends_on: [web]}, worker: {image: worker, " + AFTER_MIGRATION + "}";
+        run("swarm update --task-history-limit 1");
+        deploy("", withMigration(mode, "good1", "good1") + others);
+        deploy("", withMigration(mode, "crash2", "good2") + others);
+        world.hosts.forEach(host -> host.working().forEach(container -> container.end(1)));
+        world.time.advance(30);
+        assertThat(images("web")).containsExactly("app:good1");
+        assertThat(List.of("front", "worker")).allMatch(name -> images(name).size() == 1);
+        run("stack rollback app");
+        assertThat(world.run("stack rollback --to 2 app").succeeded()).isFalse();
+        assertThat(images("web")).containsExactly("app:good1");
+    }
+
+    private static String withMigration(String mode, String migration, String web) {
+        return "migrate: {image: 'app:%s', command: finite, deploy: {%s}}, web: {image: 'app:%s', %s}"
+                .formatted(migration, mode, web, AFTER_MIGRATION);
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

@@ -110,8 +110,15 @@ public final class ReplacementCheck {
      * @param sourceNodeId the node that the task leaves; empty to require all conditions
      */
     public Optional<String> unmetCondition(Service service, String sourceNodeId, Instant now) {
-        return new StartOrder(view)
-                .obstacleForReplacement(service.getId(), now)
+        Stream<Service> revisions = SpecsInUse.keepsOldTasks(service)
+                ? view.tasks().ofService(service.getId()).stream()
+                        .filter(ReplacementCheck::stays)
+                        .map(task -> SpecsInUse.revisionOf(task, service))
+                        .distinct()
+                : Stream.of(service);
+        return revisions
+                .flatMap(revision -> new StartOrder(view).obstacleForReplacement(service, revision, now).stream())
+                .findFirst()
                 .filter(any -> !new DrainRules(view).isDrained(sourceNodeId)
                         || !new DrainRules(view).slotHealth(now).dependsOnServiceDrainedFrom(service, sourceNodeId))
                 .map("the replacement "::concat);

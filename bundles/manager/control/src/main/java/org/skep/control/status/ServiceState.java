@@ -13,6 +13,7 @@ import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Node;
 import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.PreStartSteps;
+import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
@@ -117,8 +118,9 @@ public record ServiceState(
     }
 
     private static boolean isIdle(Service service) {
-        return OnDemandJobs.isOnDemand(service.getSpec())
-                && OnDemandJobs.newestActiveRun(service).isEmpty();
+        return ProgramHistory.isSkipped(service)
+                || OnDemandJobs.isOnDemand(service.getSpec())
+                        && OnDemandJobs.newestActiveRun(service).isEmpty();
     }
 
     static boolean isGlobal(Service service) {
@@ -138,7 +140,7 @@ public record ServiceState(
         return OnDemandJobs.isOnDemand(service.getSpec());
     }
 
-    /** Whether the service is an on-demand job without an active run. */
+    /** Whether the service is an on-demand job without an active run, or a job that a rollback has skipped. */
     public boolean idle() {
         return isIdle(service);
     }

@@ -11,6 +11,7 @@ import org.skep.orchestrator.plan.Slot;
 import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.restart.RestartSupervisor;
 import org.skep.protocol.OnDemandJobs;
+import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -48,7 +49,9 @@ abstract class JobOrchestrator implements ModeOrchestrator {
                 currentIterationSlots.put(slot.key(), slot.without(earlierIterationTasks));
             }
         }
-        reconcile(plan, currentIterationSlots);
+        if (!ProgramHistory.isSkipped(plan.service())) {
+            reconcile(plan, currentIterationSlots);
+        }
     }
 
     @Override

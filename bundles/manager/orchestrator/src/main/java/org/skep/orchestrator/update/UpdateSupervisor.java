@@ -264,7 +264,7 @@ public final class UpdateSupervisor {
     private Optional<String> unmetDependency(Service service) {
         return UpdateStates.isRollingBack(service)
                 ? Optional.empty()
-                : new StartOrder(store.view()).obstacleForReplacement(service.getId(), timers.now());
+                : new StartOrder(store.view()).obstacleForReplacement(service, service, timers.now());
     }
 
     private void recordDependencyWait(Service service, Optional<String> unmetDependency) throws InterruptedException {

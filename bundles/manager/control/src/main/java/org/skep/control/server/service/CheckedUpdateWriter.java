@@ -30,16 +30,6 @@ public final class CheckedUpdateWriter {
         }
     }
 
-    /** Removes the canaries and checks from the update of a service that a stack rollback has restored. */
-    public static void skip(Transaction tx, String id) {
-        Service service = tx.services().get(id).orElseThrow();
-        if (service.getUpdateStatus().hasChecks()) {
-            Service.Builder changed = CheckedUpdates.with(service, UpdateChecks.getDefaultInstance()).toBuilder();
-            changed.getUpdateStatusBuilder().clearChecks();
-            tx.update(changed.build());
-        }
-    }
-
     public static void pass(Transaction tx, Service service, String check) {
         UpdateChecks.Builder checks = service.getUpdateStatus().getChecks().toBuilder();
         List<String> pending = new ArrayList<>(checks.getCheckpoint().getPendingList());

@@ -18,6 +18,7 @@ import org.skep.protocol.NodeSpec;
 import org.skep.protocol.NodeStatus;
 import org.skep.protocol.Placement;
 import org.skep.protocol.PreStartSteps;
+import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -226,6 +227,9 @@ final class ServiceExplainer {
     }
 
     private Optional<String> describeMissingReplicas() {
+        if (ProgramHistory.isSkipped(service)) {
+            return Optional.of("a rollback has not repeated the job, because this revision had completed");
+        }
         if (status.idle()) {
             return Optional.of("no run is active; the job starts only on its schedule or with \"service run\"");
         }

@@ -19,7 +19,6 @@ import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskState;
 import org.skep.protocol.Times;
-import org.skep.protocol.UpdateHolds;
 import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.Version;
 import org.skep.protocol.placement.Outdated;
@@ -181,20 +180,10 @@ public record ServiceWriter(
         }
         ServiceSpecUpdater.apply(tx, changed, ManagedScaling.keep(tx, service, spec), service);
         PreStartSteps.retry(changed);
-        PreStartSteps.skipIfCompleted(changed);
         startNextJobIteration(changed);
         tx.update(Revisions.record(tx, changed.build(), by, target.getNumber()));
+        new RollbackWriter(tx).skipCompletedWork(service);
         return new UpdateHoldWriter(tx).afterRollback(service);
-    }
-
-    /** Cancels the pre-start steps of a service that a stack rollback has restored, if the steps completed before. */
-    public static void skipCompletedPreStart(Transaction tx, String id) {
-        Service service = stored(tx, id);
-        if (PreStartSteps.isUnfinished(service)) {
-            Service.Builder changed = service.toBuilder();
-            PreStartSteps.skipIfCompleted(changed);
-            tx.update(UpdateHolds.withoutUnusedRetainedSpec(changed.build()));
-        }
     }
 
     private void startNextJobIteration(Service.Builder job) {

@@ -21,9 +21,9 @@ import org.skep.control.server.content.ContentReference;
 import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.secret.ContentWriter;
-import org.skep.control.server.service.CheckedUpdateWriter;
 import org.skep.control.server.service.FailedServiceRetry;
 import org.skep.control.server.service.ManagedScaling;
+import org.skep.control.server.service.RollbackWriter;
 import org.skep.control.server.service.ServiceResolver;
 import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.control.server.service.ServiceWriter;
@@ -279,7 +279,13 @@ public final class StackDeployment {
         Map<String, WrittenService> written = new LinkedHashMap<>();
         for (ServiceSpec spec : specs) {
             String name = spec.getAnnotations().getName();
-            written.put(name, StackErrors.withObjectName(name, () -> write(spec, mode)));
+            if (!rollback
+                    || tx.services()
+                            .named(name)
+                            .filter(service -> new RollbackWriter(tx).mustStay(service, spec))
+                            .isEmpty()) {
+                written.put(name, StackErrors.withObjectName(name, () -> write(spec, mode)));
+            }
         }
         contentUpdates.values().forEach(update -> update.accept(mode));
         written.forEach((name, service) -> StackErrors.withObjectName(name, () -> {
@@ -287,10 +293,9 @@ public final class StackDeployment {
             return service;
         }));
         if (rollback) {
-            changes.stream()
-                    .filter(StackChange::getRestarts)
-                    .forEach(change -> ServiceWriter.skipCompletedPreStart(tx, change.getId()));
-            written.values().forEach(service -> CheckedUpdateWriter.skip(tx, service.id()));
+            written.values().forEach(service -> service.existing()
+                    .filter(existing -> existing.getId().equals(service.id()))
+                    .ifPresent(new RollbackWriter(tx)::skipCompletedWork));
         }
         written.values().forEach(service -> updateHold(service, rollback));
     }

@@ -85,6 +85,7 @@ record StackRestoreWriter(StackMembers saved) {
         }
         ReleaseWriter release =
                 new ReleaseWriter(saved.stack(), tx, services.clock().instant());
+        saved.services().forEach(service -> restoreCompletedSteps(tx, service));
         StackSpec objects = withVersions(tx, spec, deployment);
         Set<StackObjects.Key> kept = StackObjects.of(objects).keySet();
         List<StackChange> changes = deployment.apply(
@@ -193,13 +194,18 @@ record StackRestoreWriter(StackMembers saved) {
                 .toList();
     }
 
-    /** The restored data lacks the later migrations, so a rollback to a later revision must not skip its steps. */
+    /** The restored data lacks the later migrations, so a rollback to a later revision must skip no step or job. */
     private static void restoreCompletedSteps(Transaction tx, Service inBackup) {
-        tx.services().named(Names.of(inBackup)).filter(Service::hasPreStart).ifPresent(service -> {
-            Service.Builder changed = service.toBuilder();
-            changed.getPreStartBuilder()
-                    .clearCompleted()
-                    .addAllCompleted(inBackup.getPreStart().getCompletedList());
+        tx.services().named(Names.of(inBackup)).ifPresent(service -> {
+            Service.Builder changed = service.toBuilder()
+                    .clearStartedPrograms()
+                    .clearCompletedPrograms()
+                    .addAllCompletedPrograms(inBackup.getCompletedProgramsList());
+            if (service.hasPreStart()) {
+                changed.getPreStartBuilder()
+                        .clearCompleted()
+                        .addAllCompleted(inBackup.getPreStart().getCompletedList());
+            }
             tx.update(changed.build());
         });
     }

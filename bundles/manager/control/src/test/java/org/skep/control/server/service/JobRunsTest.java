@@ -119,7 +119,8 @@ class JobRunsTest {
         services.create(scheduled("@daily"), ANN);
         Service web = services.create(dependent(Condition.STARTED), ANN);
 
-        assertThat(new StartOrder(manager.store.view()).obstacle(web.getId())).isEmpty();
+        assertThat(new StartOrder(manager.store.view()).obstacleForReplacement(web, web, Instant.EPOCH))
+                .isEmpty();
     }
 
     @Test
