@@ -55,9 +55,13 @@ public final class SpecsInUse {
      */
     public static boolean hasTakenOver(View view, Service service) {
         UpdateConfig config = service.getSpec().getUpdate();
-        Instant latestStart = Instant.now()
-                .minus(Times.duration((config.hasMonitor() ? config : ServiceDefaults.UPDATE).getMonitor()));
-        return !keepsOldTasks(service)
+        Instant latestStart = service.getUpdateStatus().hasCompletedAt()
+                ? Instant.MAX
+                : Instant.now()
+                        .minus(Times.duration((config.hasMonitor() ? config : ServiceDefaults.UPDATE).getMonitor()));
+        // The new tasks of a paused update can recover and replace all old tasks.
+        return !isOnTrial(service)
+                && (!keepsOldTasks(service) || hasAllTasks(view, service))
                 && !service.getUpdateStatus().hasChecks()
                 && view.tasks().ofService(service.getId()).stream()
                         .filter(task -> task.getDesiredStateValue() <= TaskState.RUNNING_VALUE)
@@ -67,19 +71,28 @@ public final class SpecsInUse {
                                 && !Outdated.test(task, service, view.nodes()::get));
     }
 
-    /** Whether a stack's newest revision serves. A command may return shortly before the leader records the success. */
+    /** Whether the services of a stack's newest release all work, whichever result the leader has recorded so far. */
     public static boolean isServing(View view, Revision revision) {
         StackRelease release = revision.getRelease();
-        if (hasSucceeded(revision)) {
-            return true;
-        }
-        return release.getResult() == StackRelease.Result.IN_PROGRESS
-                && !revision.getStack().getRollbackOnFailure()
-                && release.getChangedServicesList().stream()
-                        .flatMap(name -> view.services().named(name).stream())
-                        .allMatch(service -> hasAllTasks(view, service)
-                                && hasTakenOver(view, service)
-                                && !isRollback(service.getUpdateStatus().getState()));
+        boolean mayRollBack = release.getResult() == StackRelease.Result.ROLLED_BACK
+                || release.getResult() == StackRelease.Result.IN_PROGRESS
+                        && revision.getStack().getRollbackOnFailure();
+        return hasSucceeded(revision)
+                || !mayRollBack
+                        && release.getChangedServicesList().stream()
+                                .flatMap(name -> view.services().named(name).stream())
+                                .allMatch(service -> hasAllTasks(view, service)
+                                        && hasTakenOver(view, service)
+                                        && !wasRolledBack(view, service, revision));
+    }
+
+    private static boolean wasRolledBack(View view, Service service, Revision release) {
+        Instant start = Times.instant(release.getMeta().getCreatedAt());
+        return isRollback(service.getUpdateStatus().getState())
+                || Revisions.of(view, service.getId()).stream()
+                        .anyMatch(change -> change.getRollbackTo() != 0
+                                && Times.instant(change.getMeta().getCreatedAt())
+                                        .isAfter(start));
     }
 
     private static boolean hasSucceeded(Revision revision) {
@@ -89,14 +102,14 @@ public final class SpecsInUse {
     }
 
     /** Whether all replicas exist, or the job's execution has completed. */
-    private static boolean hasAllTasks(View view, Service service) {
+    public static boolean hasAllTasks(View view, Service service) {
         ServiceSpec spec = service.getSpec();
         Collection<Task> tasks = view.tasks().ofService(service.getId());
         if (!service.hasJobStatus()) {
             return tasks.stream()
                             .filter(task -> task.getDesiredState() == TaskState.RUNNING)
                             .count()
-                    >= spec.getReplicated().getReplicas();
+                    >= (spec.hasGlobal() ? 1 : spec.getReplicated().getReplicas());
         }
         List<Task> execution = tasks.stream()
                 .filter(task -> task.getDesiredStateValue() <= TaskState.COMPLETE_VALUE
@@ -195,6 +208,7 @@ public final class SpecsInUse {
     private static boolean mayReturn(View view, Service service) {
         return isUnfinished(service)
                 && (service.getSpec().getUpdate().getFailureAction() == UpdateConfig.FailureAction.ROLLBACK
+                        || keepsOldTasks(service)
                         || !hasTakenOver(view, service));
     }
 

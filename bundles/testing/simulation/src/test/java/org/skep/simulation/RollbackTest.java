@@ -83,6 +83,17 @@ class RollbackTest {
                 .formatted(migration, mode, web, AFTER_MIGRATION);
     }
 
+    @Test
+    void servingPartOfFailedReleaseIsTheTarget() {
+        deploy("", "web: {image: 'app:good1'}");
+        deploy("", "web: {image: 'app:good2'}, worker: {image: 'app:crash2'}");
+        deploy("--rollback-on-failure", "web: {image: 'app:crash3'}, worker: {image: 'app:good3'}");
+        assertThat(images("web")).containsExactly("app:good2");
+        assertThat(world.services()).hasSize(1);
+        run("stack rollback --to 1 app");
+        assertThat(images("web")).containsExactly("app:good1");
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

@@ -10,6 +10,7 @@ final class ReleaseModel {
     enum Result {
         IN_PROGRESS,
         SUCCEEDED,
+        SUPERSEDED,
         FAILED
     }
 
@@ -61,14 +62,48 @@ final class ReleaseModel {
                 serving);
     }
 
-    void deploy(Facts next, boolean automaticRollback) {
+    void deploy(Facts next, boolean automaticRollback, boolean retry) {
+        Facts target = servingState();
         begin(next, automaticRollback);
+        if (!retry) {
+            original = target;
+        }
         serving = next.with(Key.OF_WEB, serving);
         update(next);
     }
 
+    private boolean serves() {
+        return result == Result.SUCCEEDED || result != Result.IN_PROGRESS && pending.isEmpty() && !aborted;
+    }
+
+    /** Content that no task has, and removed services without a successor, come from before an unsuccessful release. */
+    private Facts servingState() {
+        Facts current = withRotation();
+        if (serves()) {
+            return current;
+        }
+        Facts undone = undone();
+        boolean hasSuccessor = Key.OPTIONAL_SERVICES.stream().anyMatch(key -> current.has(key) && !undone.has(key));
+        return current.with(
+                Stream.of(Key.values())
+                        .filter(key -> switch (key) {
+                            case CONFIG -> !current.get(key).equals(current.get(Key.TASK_CONFIG));
+                            case SECRET -> !current.get(key).equals(current.get(Key.TASK_SECRET));
+                            default -> Key.OPTIONAL_SERVICES.contains(key) && !current.has(key) && !hasSuccessor;
+                        })
+                        .toList(),
+                undone);
+    }
+
+    private boolean isOverwritten() {
+        return Stream.of(Key.IMAGE, Key.STEP, Key.TOKEN)
+                .map(Set::of)
+                .anyMatch(key ->
+                        original.has(Key.IMAGE) && !original.agrees(key, released) && !serving.agrees(key, released));
+    }
+
     private void begin(Facts next, boolean automaticRollback) {
-        original = result == Result.SUCCEEDED ? withRotation() : undone();
+        original = serves() ? withRotation() : undone();
         replaced = isRotationOf(declared(), next) ? serving : withRotation();
         if (isRotationOf(replaced, next)) {
             replaced = replaced.with(Set.of(Key.TASK_SECRET), next);
@@ -121,10 +156,7 @@ final class ReleaseModel {
 
     void returnTo(Facts target) {
         if (!declared().agrees(Key.OF_WEB, target)) {
-            previous = Optional.of(
-                    result == Result.SUCCEEDED
-                            ? (isRotationOf(declared(), target) ? serving : withRotation())
-                            : target);
+            previous = Optional.of(serves() ? (isRotationOf(declared(), target) ? serving : withRotation()) : target);
         }
         begin(target, false);
         serving = target;
@@ -162,11 +194,12 @@ final class ReleaseModel {
     }
 
     void promote() {
+        boolean replacesTasks = !serving.agrees(Key.OF_TASKS, declared());
         serving = declared();
-        if (result == Result.FAILED && !aborted) {
+        if (result == Result.FAILED && !aborted && replacesTasks && !isOverwritten()) {
             result = Result.SUCCEEDED;
         }
-        end(Result.SUCCEEDED);
+        end(isOverwritten() ? Result.SUPERSEDED : Result.SUCCEEDED);
     }
 
     void failUpdate() {

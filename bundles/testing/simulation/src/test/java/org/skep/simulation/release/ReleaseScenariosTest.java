@@ -151,7 +151,9 @@ class ReleaseScenariosTest {
         rollBack();
 
         assertThat(shop.swarm.runningImages(WEB)).containsExactly("app:good1", "app:good1");
-        assertThat(shop.tasks("shop_api")).isEmpty();
+        assertThat(shop.tasks("shop_api"))
+                .as("a service that was serving when the release began")
+                .hasSize(1);
     }
 
     @ParameterizedTest

@@ -236,7 +236,12 @@ final class Sequence implements AutoCloseable {
                     || model.paused
                     || model.result == ReleaseModel.Result.FAILED
                     || !shop.history().equals(history)) {
-                model.deploy(next, rollback);
+                model.deploy(
+                        next,
+                        rollback,
+                        !history.isEmpty()
+                                && shop.history().get(0).getNumber()
+                                        == history.get(0).getNumber());
                 releaseUser = user;
             }
             deployResult = Optional.of(model.result);
@@ -292,7 +297,7 @@ final class Sequence implements AutoCloseable {
         settle();
         String expected = deployResult
                 .map(result -> switch (result) {
-                    case SUCCEEDED -> "synced";
+                    case SUCCEEDED, SUPERSEDED -> "synced";
                     case IN_PROGRESS -> "deploying";
                     case FAILED -> model.result == result ? "failed" : "rolled back";
                 })

@@ -75,13 +75,16 @@ public final class RouteLabelMerge {
                                 && !options(old, key).isEmpty());
     }
 
-    /** Whether the service has a route with a password or subnets, and no address that the other services have. */
-    public static boolean hasOwnProtectedRoute(Annotations service, List<Annotations> others) {
+    public static boolean sharesAddress(Annotations service, List<Annotations> others) {
         List<String> taken =
                 others.stream().flatMap(other -> routes(other).stream()).toList();
-        return routes(service).stream().allMatch(route -> find(route, taken).isEmpty())
-                && routes(service).stream().anyMatch(route -> ACCESS_KEYS.stream()
-                        .anyMatch(key -> !options(route, key).isEmpty()));
+        return routes(service).stream().anyMatch(route -> find(route, taken).isPresent());
+    }
+
+    /** Whether the service has a route with a password or subnets. */
+    public static boolean hasProtectedRoute(Annotations service) {
+        return routes(service).stream().anyMatch(route -> ACCESS_KEYS.stream()
+                .anyMatch(key -> !options(route, key).isEmpty()));
     }
 
     private static List<String> routes(Annotations annotations) {

@@ -1,12 +1,16 @@
 package org.skep.control.server.stack;
 
+import com.google.protobuf.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.skep.api.SkepException;
+import org.skep.control.server.service.SpecMerge;
 import org.skep.control.support.ControlErrors;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.control.StackRevision;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease.Result;
@@ -64,6 +68,24 @@ record ReleaseHistory(String stack, List<Revision> newestFirst) {
 
     boolean isNewestServing(View view) {
         return SpecsInUse.isServing(view, newest());
+    }
+
+    /** Whether a later update has replaced a setting of tasks that the release had changed. */
+    static boolean isOverwritten(Revision release, View view) {
+        Map<StackObjects.Key, Message> before =
+                StackObjects.of(release.getRecord().getBefore());
+        return release.getRecord().getAfter().getServicesList().stream().anyMatch(released -> {
+            String name = released.getAnnotations().getName();
+            return view.services()
+                    .named(name)
+                    .map(service -> StackObjects.withNetworkNames(service.getSpec(), view))
+                    .filter(current -> StackObjects.settingsDiffer(
+                            current,
+                            before.get(StackObjects.Key.service(name)) instanceof ServiceSpec old
+                                    ? SpecMerge.carry(old, current, released)
+                                    : released))
+                    .isPresent();
+        });
     }
 
     List<StackRevision> rows() {

@@ -22,6 +22,7 @@ import org.skep.protocol.revision.StackRelease;
 import org.skep.store.Change;
 import org.skep.store.Kind;
 import org.skep.store.Revisions;
+import org.skep.store.SpecsInUse;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
 import org.skep.store.View;
@@ -79,12 +80,6 @@ public final class ReleaseReconciler implements Reconciler {
         trackers.clear();
         polling = false;
         Revisions.ofAllStacks(view).forEach(this::track);
-        for (String stack : Revisions.ofAllStacks(view).stream()
-                .map(Revisions::stackOf)
-                .distinct()
-                .toList()) {
-            recordRecovery(view, stack);
-        }
     }
 
     @Override
@@ -100,11 +95,14 @@ public final class ReleaseReconciler implements Reconciler {
         }
     }
 
-    /** Otherwise, a later rollback would skip the revision that has served since. */
+    /** A failed release succeeds if users complete its updates. */
     private void recordRecovery(View view, String stack) throws InterruptedException {
         Optional<Revision> recovered = ReleaseHistory.find(view, stack)
                 .map(ReleaseHistory::newest)
-                .filter(newest -> ReleaseTracker.hasRecovered(newest, view, timers.now()))
+                .filter(newest -> newest.getRelease().getResult() == StackRelease.Result.FAILED
+                        && newest.getRollbackTo() == 0
+                        && SpecsInUse.isServing(view, newest)
+                        && !ReleaseHistory.isOverwritten(newest, view))
                 .flatMap(newest -> view.revisions().get(newest.getId()));
         if (recovered.isPresent()) {
             store.update(tx -> end(tx, recovered.get(), StackRelease.Result.SUCCEEDED, ""));

@@ -12,11 +12,8 @@ import org.skep.control.status.Goal;
 import org.skep.control.status.ServiceState;
 import org.skep.control.status.SlotStatus;
 import org.skep.protocol.Service;
-import org.skep.protocol.Times;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
-import org.skep.store.Revisions;
-import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
@@ -61,29 +58,12 @@ final class ReleaseTracker {
         }
         // A task can fail an update until the update has ended.
         return status.succeeded() && services.stream().noneMatch(ServiceState::updating)
-                ? Optional.of(new Verdict(StackRelease.Result.SUCCEEDED, ""))
+                ? Optional.of(new Verdict(
+                        ReleaseHistory.isOverwritten(revision, view)
+                                ? StackRelease.Result.SUPERSEDED
+                                : StackRelease.Result.SUCCEEDED,
+                        ""))
                 : Optional.empty();
-    }
-
-    /** Whether users have completed the updates of a failed release, without a rollback. */
-    static boolean hasRecovered(Revision revision, View view, Instant now) {
-        StackRelease release = revision.getRelease();
-        List<Service> services = release.getChangedServicesList().stream()
-                .flatMap(name -> view.services().named(name).stream())
-                .toList();
-        Instant start = Times.instant(revision.getMeta().getCreatedAt());
-        return release.getResult() == StackRelease.Result.FAILED
-                && services.stream().anyMatch(service -> Times.instant(
-                                service.getUpdateStatus().getCompletedAt())
-                        .isAfter(Times.instant(release.getFinishedAt())))
-                && services.stream()
-                        .allMatch(service -> !SpecsInUse.isUnfinished(service)
-                                && stateOf(service, view, now).complete())
-                && services.stream()
-                        .flatMap(service -> Revisions.of(view, service.getId()).stream())
-                        .noneMatch(change -> change.getRollbackTo() != 0
-                                && !Times.instant(change.getMeta().getCreatedAt())
-                                        .isBefore(start));
     }
 
     /** Whether no task has failed, and a task waits for an operation on its volume, a drain or a reboot. */

@@ -83,6 +83,18 @@ final class ReleaseUndo {
                                         || SpecsInUse.isRollback(
                                                 service.getUpdateStatus().getState()))
                                 .isEmpty());
+        // A rollback stores the files of its target, although it keeps the services that other releases have changed.
+        history.newestFirst().stream()
+                .takeWhile(later -> number != 0 && later.getNumber() > number)
+                .flatMap(later -> StackObjects.of(later.getStack()).entrySet().stream())
+                .filter(object ->
+                        object.getKey().isService() && !object.getValue().equals(before.get(object.getKey())))
+                .forEach(object -> replaced.putIfAbsent(
+                        object.getKey(),
+                        after.computeIfAbsent(
+                                object.getKey(),
+                                key -> view.services().named(key.name()).isPresent() ? object.getValue() : null)));
+        replaced.values().removeIf(Objects::isNull);
         if (number == 0) {
             Revision first = history.newestFirst().get(history.newestFirst().indexOf(target) - 1);
             before.replaceAll((key, object) -> predates(view, key, first) ? after.getOrDefault(key, object) : object);

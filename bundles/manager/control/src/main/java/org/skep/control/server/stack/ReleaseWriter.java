@@ -2,13 +2,13 @@ package org.skep.control.server.stack;
 
 import com.google.protobuf.Message;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.service.RollbackTarget;
@@ -43,8 +43,8 @@ final class ReleaseWriter {
 
     private final Map<Key, Message> serving;
 
-    /** The objects that the unsuccessful releases before the new release have changed. */
-    private final Set<Key> carried = new HashSet<>();
+    /** How to undo the unsuccessful release before the new release. */
+    private final Optional<ReleaseUndo.Plan> undo;
 
     ReleaseWriter(String stack, Transaction tx, Instant now) {
         this.members = new StackMembers(stack, tx);
@@ -55,19 +55,16 @@ final class ReleaseWriter {
         servicesBefore = members.services();
         replacesUnsuccessful =
                 history.filter(found -> !found.isNewestServing(tx)).isPresent();
-        Optional<Revision> earlier = history.filter(found -> replacesUnsuccessful && !servicesBefore.isEmpty())
+        Optional<Revision> earlier = history.filter(found -> replacesUnsuccessful
+                        || lastResult() != Result.SUCCEEDED && ReleaseHistory.isOverwritten(found.newest(), tx))
                 .flatMap(ReleaseHistory::previous);
-        servingRevision = earlier.or(() -> last)
-                .filter(any -> !servicesBefore.isEmpty())
-                .map(Revision::getNumber)
-                .orElse(0L);
-        serving = StackObjects.serving(members);
-        earlier.map(target -> new ReleaseUndo(tx, history.orElseThrow(), 0).forNextRelease())
-                .ifPresent(undo -> {
-                    serving.putAll(undo.written());
-                    serving.keySet().removeAll(undo.removed());
-                    carried.addAll(undo.written().keySet());
-                });
+        Map<Key, Message> existing = StackObjects.serving(members);
+        boolean hasServices = existing.keySet().stream().anyMatch(Key::isService);
+        servingRevision =
+                hasServices ? earlier.or(() -> last).map(Revision::getNumber).orElse(1L) : 0;
+        undo = earlier.filter(any -> replacesUnsuccessful && hasServices)
+                .map(any -> new ReleaseUndo(tx, history.orElseThrow(), 0).forNextRelease());
+        serving = undo.map(plan -> new ServingState(members, plan).objects()).orElse(existing);
     }
 
     /** Records a deploy. The same files without a change add no revision, but retry a failed release. */
@@ -91,12 +88,21 @@ final class ReleaseWriter {
 
     /** Records the return to an earlier state, which rejects an unsuccessful release. */
     void restore(Revision.Builder revision, List<StackChange> changes) {
+        excludeUnsuccessful();
         if (replacesUnsuccessful) {
             changes.stream()
                     .filter(StackChange::hasBefore)
                     .forEach(change -> RollbackTarget.forget(tx, change.getId()));
         }
         begin(revision, changes);
+    }
+
+    /** The rollback of a rollback must not return to a part of the unsuccessful release. */
+    private void excludeUnsuccessful() {
+        undo.ifPresent(plan -> {
+            serving.putAll(plan.written());
+            serving.keySet().removeAll(plan.removed());
+        });
     }
 
     private static boolean changesSpecs(List<StackChange> changes) {
@@ -129,7 +135,12 @@ final class ReleaseWriter {
                 .setStack(revision.getStack())
                 .setBy(revision.getBy())
                 .setRelease(revision.getRelease());
-        start(retried, changes, servingRevision == retried.getNumber() ? 0 : servingRevision);
+        ReleaseRecord.Builder record =
+                retried.getRecord().toBuilder().clearCaller().clearUserId();
+        start(retried, changes, changed -> record);
+        if (!last.orElseThrow().hasRecord()) {
+            retried.clearRecord();
+        }
         tx.update(retried.build());
     }
 
@@ -140,18 +151,34 @@ final class ReleaseWriter {
                 boolean onTrial = hadCanaries || replaced.getStack().getRollbackOnFailure();
                 // A command may return, and the next command begin, before the leader has recorded the success.
                 Result result =
-                        replacesUnsuccessful || replaced.getRollbackTo() != 0 ? Result.SUPERSEDED : Result.SUCCEEDED;
+                        replacesUnsuccessful || replaced.getRollbackTo() != 0 || servingRevision != replaced.getNumber()
+                                ? Result.SUPERSEDED
+                                : Result.SUCCEEDED;
                 end(tx, replaced, onTrial ? Result.ABORTED : result, "", now);
             } else if (lastResult() == Result.FAILED && hadCanaries) {
                 end(tx, replaced, Result.ABORTED, replaced.getRelease().getReason(), now);
             }
             tx.update(stored(tx, replaced).clearRecord().build());
         });
-        start(revision, changes, servingRevision);
+        if (last.isEmpty() && servingRevision != 0) {
+            // Another client has deployed the stack. A prune removes the secrets and configs that a revision has.
+            StackSpec.Builder found =
+                    StackObjects.toSpec(serving).toBuilder().clearSecrets().clearConfigs();
+            Revisions.record(tx, members.stack(), found.build(), Revisions.SWARM, 0);
+        }
+        start(
+                revision,
+                changes,
+                changed -> servingRevision == 0
+                        ? ReleaseRecord.newBuilder()
+                        : compare(changed).setRevision(servingRevision));
         Revisions.record(tx, members.stack(), revision);
     }
 
-    private void start(Revision.Builder revision, List<StackChange> changes, long previous) {
+    private void start(
+            Revision.Builder revision,
+            List<StackChange> changes,
+            Function<Set<String>, ReleaseRecord.Builder> recordOf) {
         // The unfinished updates of an earlier release, or of a user, now decide the result of this release.
         Set<String> changed = new TreeSet<>();
         boolean onlyRetries = !changesSpecs(changes);
@@ -178,9 +205,7 @@ final class ReleaseWriter {
         if (!level.supports(FeatureLevel.RELEASES)) {
             revision.clearRelease();
         } else if (level.supports(FeatureLevel.SAFETY_RULES)) {
-            ReleaseRecord.Builder record = previous == 0
-                    ? ReleaseRecord.newBuilder()
-                    : compare(changed).setRevision(previous);
+            ReleaseRecord.Builder record = recordOf.apply(changed);
             ReleaseUser.store(record, tx);
             revision.setRecord(record);
         }
@@ -195,7 +220,7 @@ final class ReleaseWriter {
             Key key = Key.service(Names.of(service));
             ServiceSpec spec = StackObjects.withNetworkNames(service.getSpec(), tx);
             boolean released = changedServices.contains(key.name())
-                    || carried.contains(key)
+                    || undo.filter(plan -> plan.written().containsKey(key)).isPresent()
                     || !specsBefore.contains(service.getSpec());
             if (released && !after.getOrDefault(key, spec).equals(spec)) {
                 replaced.put(key, after.put(key, spec));

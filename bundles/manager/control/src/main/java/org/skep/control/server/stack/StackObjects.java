@@ -16,6 +16,7 @@ import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.service.RollbackTarget;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.ConfigSpec;
+import org.skep.protocol.ImageName;
 import org.skep.protocol.Names;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.ServiceSpec;
@@ -99,6 +100,19 @@ final class StackObjects {
         ContentReader<T> reader = new ContentReader<>(kind, members.view());
         return (members.isWholeSwarm() ? reader.firstVersions().all() : members.contents(kind))
                 .stream().map(first -> first.mergedWith(reader.newest(first))).map(kind.write());
+    }
+
+    /** Compares the tasks, apart from forced restarts and the versions of secrets and configs. */
+    static boolean settingsDiffer(ServiceSpec one, ServiceSpec other) {
+        return Stream.of(one, other)
+                        .map(spec -> ImageName.tagged(
+                                        ContentKind.withoutVersionIds(spec).getTask())
+                                .toBuilder()
+                                .clearForceUpdate()
+                                .build())
+                        .distinct()
+                        .count()
+                > 1;
     }
 
     /** A network that is created again has another ID. */

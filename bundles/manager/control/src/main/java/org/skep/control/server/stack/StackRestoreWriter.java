@@ -64,7 +64,8 @@ record StackRestoreWriter(StackMembers saved) {
         removed.entrySet()
                 .removeIf(object -> !(object.getValue() instanceof ServiceSpec spec
                         && saved.view().services().named(object.getKey().name()).isEmpty()
-                        && RouteLabelMerge.hasOwnProtectedRoute(spec.getAnnotations(), others)
+                        && RouteLabelMerge.hasProtectedRoute(spec.getAnnotations())
+                        && !RouteLabelMerge.sharesAddress(spec.getAnnotations(), others)
                         && PublishedPorts.conflict(
                                         "",
                                         spec.getEndpoint().getPortsList(),
