@@ -94,6 +94,32 @@ class RollbackTest {
         assertThat(images("web")).containsExactly("app:good1");
     }
 
+    @Test
+    void automaticRollbackKeepsLaterUpdate() {
+        String file = "web: {image: 'app:TAG', x-skep: {update: {canary: 1}}}, api: {image: 'app:TAG'}";
+        deploy("", file.replace("TAG", "good1"));
+        deploy("--rollback-on-failure", file.replace("TAG", "good2"));
+        run("service update --no-resolve-image --image app:hotfix app_api");
+        assertThat(world.run("stack rollback app").output()).contains("a later update of service app_api", "--force");
+        assertThat(run("stack rollback --force --dry-run app"))
+                .contains("app:hotfix -> app:good1", "undoes a later update");
+        run("service rollback app_web");
+        assertThat(images("api")).containsExactly("app:hotfix");
+    }
+
+    @Test
+    void rollbackNamesWhatReturnsAndWhatStays() {
+        deploy("", "web: {image: 'app:good1'}, db: {image: db}");
+        deploy("", "web: {image: 'app:good2'}, db: {image: db}");
+        run("service scale app_web=2");
+        assertThat(List.of(run("stack rollback --dry-run app"), run("stack rollback app")))
+                .allSatisfy(output -> assertThat(output)
+                        .contains(
+                                "app:good2 -> app:good1",
+                                "service app_web keeps its later changes: replicas 1 -> 2",
+                                "service app_db stays"));
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

@@ -35,6 +35,21 @@ public final class StackChanges {
         return new Outcome.Text(hasChanges(changes) ? diffLines(changes) : List.of("No change"));
     }
 
+    /** Returns what a rollback restores, and then what the rollback keeps. */
+    static List<String> rollbackLines(List<StackChange> changes) {
+        List<String> lines = new ArrayList<>(hasChanges(changes) ? diffLines(changes) : List.of("No change"));
+        for (StackChange change : changes) {
+            if (change.getNoun().equals("secret") && change.getAction() == Action.UPDATE) {
+                lines.add("secret " + change.getName() + " returns to the content that a deploy has replaced");
+            } else if (!change.getNote().isEmpty()) {
+                List<String> fields = SpecChanges.between(
+                        withoutImageLabel(change.getBefore()), withoutImageLabel(change.getAfter()));
+                lines.add(change.getNote() + (fields.isEmpty() ? "" : ": " + String.join(", ", fields)));
+            }
+        }
+        return lines;
+    }
+
     /** Returns a row for each changed object. */
     static Outcome table(List<StackChange> changes, ListOptions options) {
         return Outcome.table(

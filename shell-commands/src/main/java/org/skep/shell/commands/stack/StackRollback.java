@@ -47,6 +47,9 @@ public final class StackRollback implements ShellCommand {
     @Option(names = "--dry-run", description = "Show the changes without applying them")
     private boolean dryRun;
 
+    @Option(names = "--force", description = "Also undo the updates of services that completed after the release")
+    private boolean force;
+
     @Mixin
     private WaitOptions waitOptions = new WaitOptions();
 
@@ -66,9 +69,14 @@ public final class StackRollback implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         OptionalLong target = revision == null ? OptionalLong.empty() : OptionalLong.of(revision);
-        List<StackChange> changes = control.stacks().rollback(stack, target, Requesters.of(session), dryRun);
+        List<StackChange> changes = control.stacks().rollback(stack, target, Requesters.of(session), dryRun, force);
         if (dryRun) {
-            return StackChanges.diffOutcome(changes);
+            StackChanges.printWarnings(changes, session);
+            return new Outcome.Text(StackChanges.rollbackLines(changes));
+        }
+        if (!waitOptions.quiet()) {
+            StackChanges.rollbackLines(changes).forEach(session.err()::println);
+            session.err().flush();
         }
         return StackChanges.printAndWait(
                 stack, changes, waitOptions, session, quiet -> new StackConvergence(control, clock, session)

@@ -152,6 +152,7 @@ final class Shop implements AutoCloseable {
     void rollBackStack(String user, String stack) {
         RollbackStackRequest request = RollbackStackRequest.newBuilder()
                 .setStack(stack)
+                .setForce(true)
                 .setBy(by(user))
                 .build();
         as(user).list(leader -> leader.rollbackStack(request), StackChangeList::getChangesList);

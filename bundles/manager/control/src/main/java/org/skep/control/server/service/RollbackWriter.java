@@ -15,8 +15,12 @@ import org.skep.store.Transaction;
 /** Applies what distinguishes every rollback and restore from an update: completed work is not repeated. */
 public record RollbackWriter(Transaction tx) {
 
-    /** Call this after all restored specifications are stored. Skips canaries, checks, completed steps and awaited jobs. */
-    public void skipCompletedWork(Service before) {
+    /**
+     * Call this after all restored specifications are stored. Skips canaries, checks, completed steps and awaited jobs.
+     *
+     * @return whether a job is skipped
+     */
+    public boolean skipCompletedWork(Service before) {
         Service service = tx.services().get(before.getId()).orElseThrow();
         Service.Builder changed = service.toBuilder();
         if (service.getUpdateStatus().hasChecks()) {
@@ -25,7 +29,9 @@ public record RollbackWriter(Transaction tx) {
                             .clearChecks());
         }
         PreStartSteps.skipIfCompleted(changed);
-        if (!service.getJobStatus().equals(before.getJobStatus()) && hasMetCondition(before, service.getSpec())) {
+        boolean skipsJob =
+                !service.getJobStatus().equals(before.getJobStatus()) && hasMetCondition(before, service.getSpec());
+        if (skipsJob) {
             changed.setJobStatus(
                     new StartOrder(tx).hasCompleted(before)
                             ? before.getJobStatus()
@@ -36,6 +42,7 @@ public record RollbackWriter(Transaction tx) {
                                     .build());
         }
         tx.update(UpdateHolds.withoutUnusedRetainedSpec(changed.build()));
+        return skipsJob;
     }
 
     /** Whether a service that runs once must keep its specification. Unlike a job, any change would run it again. */

@@ -15,6 +15,7 @@ import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Stacks;
+import org.skep.control.server.stack.ReleaseUndo.LaterUpdates;
 import org.skep.control.support.ControlErrors;
 import org.skep.protocol.Service;
 import org.skep.protocol.revision.Revision;
@@ -151,6 +152,7 @@ public final class ReleaseReconciler implements Reconciler {
                         () -> stacks.rollback(
                                 stack,
                                 0,
+                                LaterUpdates.KEEP,
                                 Revisions.SWARM,
                                 /* dryRun= */ false,
                                 tx -> {

@@ -1,12 +1,16 @@
 package org.skep.control.server.stack;
 
 import com.google.protobuf.Message;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.api.SkepException;
 import org.skep.control.server.authz.HostAccessPolicy;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
@@ -19,14 +23,22 @@ import org.skep.protocol.Times;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.revision.ReleaseRecord;
 import org.skep.protocol.revision.Revision;
+import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Computes how to undo the releases after a revision, without undoing the changes that users made independently. */
 final class ReleaseUndo {
-    /** The objects to write and to remove. */
-    record Plan(Map<Key, Message> written, Set<Key> removed) {}
+    /** What to do with a service whose later update conflicts with the rollback. */
+    enum LaterUpdates {
+        REFUSE,
+        KEEP,
+        UNDO
+    }
+
+    /** The objects to write and to remove, and the notes that explain the result. */
+    record Plan(Map<Key, Message> written, Set<Key> removed, List<StackChange> notes) {}
 
     private final View view;
     private final Map<Key, Message> serving;
@@ -113,36 +125,46 @@ final class ReleaseUndo {
     }
 
     /** Returns the objects that a rollback changes. */
-    Plan rollback() {
-        Plan plan = plan(/* keepsManualUpdates= */ false);
-        // A volume without backup settings would keep those of the release.
-        plan.written()
-                .replaceAll((key, old) -> !fromFiles && old instanceof VolumeSpec volume
-                        ? volume.toBuilder().setBackup(volume.getBackup()).build()
-                        : old);
+    Plan plan(LaterUpdates later) {
+        Plan plan = new Plan(new LinkedHashMap<>(), new HashSet<>(), new ArrayList<>());
+        Stream.concat(before.keySet().stream(), after.keySet().stream())
+                .distinct()
+                .forEach(key -> undo(key, later, plan));
+        if (fromFiles) {
+            addUsersOfContent(plan.written());
+        }
+        serving.keySet().stream()
+                .filter(key -> key.isService()
+                        && !before.containsKey(key)
+                        && !after.containsKey(key)
+                        && !plan.written().containsKey(key))
+                .forEach(key -> plan.notes().add(key.note("stays, because the release did not change it")));
         return plan;
     }
 
-    /** Returns the changes from the serving objects to the objects that the next release must record. */
-    Plan forNextRelease() {
-        return plan(/* keepsManualUpdates= */ true);
-    }
-
-    private Plan plan(boolean keepsManualUpdates) {
-        Map<Key, Message> written = new LinkedHashMap<>();
-        before.forEach((key, old) -> {
-            if (isAsReleased(key)) {
-                written.put(key, old instanceof ServiceSpec spec ? service(key, spec, keepsManualUpdates) : old);
+    private void undo(Key key, LaterUpdates later, Plan plan) {
+        Message old = before.get(key);
+        if (!isAsReleased(key)) {
+            if (serving.containsKey(key) || !fromFiles) {
+                plan.notes().add(key.note("stays as a later command has left it"));
             }
-        });
-        if (fromFiles) {
-            addUsersOfContent(written);
+        } else if (serving.get(key) instanceof ServiceSpec current) {
+            undoService(key, current, later, plan);
+        } else if (old == null) {
+            plan.removed().add(key);
+        } else if (old instanceof ServiceSpec spec) {
+            plan.written().put(key, withRotatedSecrets(spec, ServiceSpec.getDefaultInstance()));
+        } else {
+            // A volume without backup settings would keep those of the release.
+            plan.written()
+                    .put(
+                            key,
+                            !fromFiles && old instanceof VolumeSpec volume
+                                    ? volume.toBuilder()
+                                            .setBackup(volume.getBackup())
+                                            .build()
+                                    : old);
         }
-        return new Plan(
-                written,
-                after.keySet().stream()
-                        .filter(key -> !before.containsKey(key) && isAsReleased(key))
-                        .collect(Collectors.toSet()));
     }
 
     /** Files have no versions, so they do not show that new content has changed a service. */
@@ -171,24 +193,55 @@ final class ReleaseUndo {
                 || StackObjects.digest(current).equals(after.get(key));
     }
 
-    private ServiceSpec service(Key key, ServiceSpec old, boolean keepsManualUpdates) {
-        if (!(serving.get(key) instanceof ServiceSpec current)) {
-            return withRotatedSecrets(old, ServiceSpec.getDefaultInstance());
-        }
+    private void undoService(Key key, ServiceSpec current, LaterUpdates later, Plan plan) {
         ServiceSpec released = (ServiceSpec) after.get(key);
         // If the old tasks still serve, their differences from the release are not a user's changes.
         ServiceSpec changed =
                 replaced.get(key) instanceof ServiceSpec oldTasks && ServiceSpecUpdater.tasksDiffer(current, released)
                         ? SpecMerge.carry(oldTasks, released, current)
                         : current;
-        ServiceSpec merged = keepsManualUpdates
-                ? SpecMerge.carryBack(released, old, changed)
-                : SpecMerge.revert(released, old, changed);
+        if (!(before.get(key) instanceof ServiceSpec old)) {
+            if (!StackObjects.settingsDiffer(released, changed) || mayOverwrite(key, later, plan)) {
+                plan.removed().add(key);
+            }
+            return;
+        }
+        ServiceSpec merged = SpecMerge.revert(released, old, changed);
         // The changes of a user without host access must not reach a task that has such access.
         if (fromFiles || HostAccessPolicy.hasMoreAccess(view, merged, current)) {
             merged = old.toBuilder().setAnnotations(merged.getAnnotations()).build();
         }
-        // Old tasks receive the updates of the content that the release has dropped.
+        if (StackObjects.settingsDiffer(merged, SpecMerge.carryBack(released, old, changed))
+                && !mayOverwrite(key, later, plan)) {
+            return;
+        }
+        if (!merged.equals(old)) {
+            plan.notes()
+                    .add(key.note("keeps its later changes").toBuilder()
+                            .setBefore(old)
+                            .setAfter(merged)
+                            .build());
+        }
+        plan.written().put(key, withLaterContent(merged, released, current));
+    }
+
+    private boolean mayOverwrite(Key key, LaterUpdates later, Plan plan) {
+        if (later == LaterUpdates.REFUSE) {
+            throw SkepException.state(
+                    "LATER_CHANGE",
+                    "the rollback would undo a later update of service " + key.name(),
+                    "use \"service rollback " + key.name() + "\" to undo only that update, or add --force or --to");
+        }
+        plan.notes()
+                .add(key.note(
+                        later == LaterUpdates.UNDO
+                                ? "is rolled back too, which undoes a later update"
+                                : "keeps a later update"));
+        return later == LaterUpdates.UNDO;
+    }
+
+    /** Old tasks receive the updates of the content that the release has dropped. */
+    private ServiceSpec withLaterContent(ServiceSpec merged, ServiceSpec released, ServiceSpec current) {
         return withRotatedSecrets(
                 ContentKind.withAllVersions(merged, (kind, use) -> kind.references(current).stream()
                         .filter(served -> served.name().equals(use.name())

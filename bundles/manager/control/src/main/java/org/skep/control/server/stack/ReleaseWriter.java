@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.service.RollbackTarget;
+import org.skep.control.server.stack.ReleaseUndo.LaterUpdates;
 import org.skep.control.server.stack.StackObjects.Key;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.FeatureLevel;
@@ -63,7 +64,7 @@ final class ReleaseWriter {
         servingRevision =
                 hasServices ? earlier.or(() -> last).map(Revision::getNumber).orElse(1L) : 0;
         undo = earlier.filter(any -> replacesUnsuccessful && hasServices)
-                .map(any -> new ReleaseUndo(tx, history.orElseThrow(), 0).forNextRelease());
+                .map(any -> new ReleaseUndo(tx, history.orElseThrow(), 0).plan(LaterUpdates.KEEP));
         serving = undo.map(plan -> new ServingState(members, plan).objects()).orElse(existing);
     }
 

@@ -2,25 +2,30 @@ package org.skep.control.server.stack;
 
 import com.google.protobuf.Message;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.skep.control.server.stack.ReleaseUndo.LaterUpdates;
 import org.skep.control.server.stack.StackObjects.Key;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Revision;
+import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.store.View;
 
 /** The objects that the rollback of a stack to a revision writes and removes. */
-record RollbackPlan(long revision, String commit, StackSpec files, StackSpec written, Set<Key> removed) {
+record RollbackPlan(
+        long revision, String commit, StackSpec files, StackSpec written, Set<Key> removed, List<StackChange> notes) {
     /** @param number 0 for the previous revision */
-    static RollbackPlan of(View view, String stack, long number) {
+    static RollbackPlan of(View view, String stack, long number, LaterUpdates later) {
         ReleaseHistory history = ReleaseHistory.of(view, stack);
         Revision target = history.target(number);
         Map<Key, Message> files = StackObjects.of(target.getStack());
         Set<Key> existing = StackObjects.serving(new StackMembers(stack, view)).keySet();
         Map<Key, Message> written = new LinkedHashMap<>(files);
         Set<Key> removed;
+        List<StackChange> notes = List.of();
         if (target.equals(history.newest())) {
             // A rollback to the newest revision undoes the manual changes.
             written.replaceAll((key, object) ->
@@ -29,7 +34,8 @@ record RollbackPlan(long revision, String commit, StackSpec files, StackSpec wri
                     .filter(key -> !files.containsKey(key) && !key.isContent())
                     .collect(Collectors.toSet());
         } else {
-            ReleaseUndo.Plan undo = new ReleaseUndo(view, history, number).rollback();
+            ReleaseUndo.Plan undo = new ReleaseUndo(view, history, number).plan(later);
+            notes = undo.notes();
             // Restore missing objects if the user named the revision, or if only that revision has the objects.
             Set<Key> newest = StackObjects.of(history.newest().getStack()).keySet();
             written.keySet()
@@ -44,6 +50,7 @@ record RollbackPlan(long revision, String commit, StackSpec files, StackSpec wri
                 target.getRelease().getCommit(),
                 StackObjects.toSpec(files),
                 StackObjects.toSpec(written),
-                removed);
+                removed,
+                notes);
     }
 }

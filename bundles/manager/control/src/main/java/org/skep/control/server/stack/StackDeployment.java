@@ -285,6 +285,8 @@ public final class StackDeployment {
                             .filter(service -> new RollbackWriter(tx).mustStay(service, spec))
                             .isEmpty()) {
                 written.put(name, StackErrors.withObjectName(name, () -> write(spec, mode)));
+            } else {
+                noteSkippedJob(name);
             }
         }
         contentUpdates.values().forEach(update -> update.accept(mode));
@@ -295,9 +297,18 @@ public final class StackDeployment {
         if (rollback) {
             written.values().forEach(service -> service.existing()
                     .filter(existing -> existing.getId().equals(service.id()))
-                    .ifPresent(new RollbackWriter(tx)::skipCompletedWork));
+                    .filter(new RollbackWriter(tx)::skipCompletedWork)
+                    .map(Names::of)
+                    .ifPresent(this::noteSkippedJob));
         }
         written.values().forEach(service -> updateHold(service, rollback));
+    }
+
+    private void noteSkippedJob(String name) {
+        changes.replaceAll(change -> change.getName().equals(name)
+                ? change.toBuilder().clearRestarts().build()
+                : change);
+        addChange(StackObjects.Key.service(name).note("does not run again, because it has completed before"));
     }
 
     /** Call this after all services are written, because a dependency may follow its dependents in the stack. */

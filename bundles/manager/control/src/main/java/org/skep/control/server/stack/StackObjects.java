@@ -21,6 +21,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.SecretSpec;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
+import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.store.View;
 
@@ -32,6 +33,12 @@ final class StackObjects {
     record Key(String noun, String name) {
         static Key service(String name) {
             return new Key("service", name);
+        }
+
+        StackChange note(String predicate) {
+            return StackChange.newBuilder()
+                    .setNote(noun + " " + name + " " + predicate)
+                    .build();
         }
 
         boolean isService() {

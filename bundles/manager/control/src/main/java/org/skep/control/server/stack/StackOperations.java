@@ -27,6 +27,7 @@ import org.skep.control.server.service.PlacementStrategyRegistry;
 import org.skep.control.server.service.PluginSecrets;
 import org.skep.control.server.service.ServiceExtensions;
 import org.skep.control.server.service.ServiceWriter;
+import org.skep.control.server.stack.ReleaseUndo.LaterUpdates;
 import org.skep.control.server.stack.StackDeployment.Mode;
 import org.skep.control.server.stack.StackObjects.Key;
 import org.skep.control.server.validation.NameValidator;
@@ -107,7 +108,7 @@ public final class StackOperations implements ControlMethods {
                 StackOperations::toChunk);
         api.addList(
                 ControlGrpc.getRollbackStackMethod(),
-                call -> rollback(call.getStack(), call.getRevision(), call.getBy(), call.getDryRun()),
+                call -> rollback(call.getStack(), call.getRevision(), call.getForce(), call.getBy(), call.getDryRun()),
                 StackOperations::toChunk);
         api.addList(ControlGrpc.getRemoveStackMethod(), call -> remove(call.getReference()), StackOperations::toChunk);
         api.addList(
@@ -235,18 +236,23 @@ public final class StackOperations implements ControlMethods {
 
     /** @param number 0 for the previous revision */
     public List<StackChange> rollback(String stack, long number, Requester by, boolean dryRun) {
+        return rollback(stack, number, /* force= */ false, by, dryRun);
+    }
+
+    private List<StackChange> rollback(String stack, long number, boolean force, Requester by, boolean dryRun) {
+        LaterUpdates later = force || number != 0 ? LaterUpdates.UNDO : LaterUpdates.REFUSE;
         if (!dryRun) {
-            RollbackPlan plan = RollbackPlan.of(store.unfilteredView(), stack, number);
+            RollbackPlan plan = RollbackPlan.of(store.unfilteredView(), stack, number, later);
             new ReplacementImages(store, store.localView())
                     .check(
                             stack,
                             plan.written(),
                             isRemoved(stack, plan.removed()::contains),
-                            () -> rollback(stack, number, by, true));
+                            () -> rollback(stack, number, force, by, true));
         }
         for (int attempt = 1; ; attempt++) {
             try {
-                return rollback(stack, number, by, dryRun, tx -> {});
+                return rollback(stack, number, later, by, dryRun, tx -> {});
             } catch (SkepException e) {
                 if (!e.code().equals(ErrorCodes.OUT_OF_SEQUENCE) || attempt == MAX_ATTEMPTS) {
                     throw e;
@@ -257,8 +263,13 @@ public final class StackOperations implements ControlMethods {
 
     /** @param firstChange runs in the same transaction */
     List<StackChange> rollback(
-            String stack, long number, Requester by, boolean dryRun, Consumer<Transaction> firstChange) {
-        RollbackPlan plan = RollbackPlan.of(store.unfilteredView(), stack, number);
+            String stack,
+            long number,
+            LaterUpdates later,
+            Requester by,
+            boolean dryRun,
+            Consumer<Transaction> firstChange) {
+        RollbackPlan plan = RollbackPlan.of(store.unfilteredView(), stack, number, later);
         PluginSecrets.Restorable restorable =
                 extensions.secrets().withoutUnusableContent(store.localView(), plan.written());
         StackSpec spec = restorable.stack();
@@ -272,7 +283,7 @@ public final class StackOperations implements ControlMethods {
         Consumer<StackDeployment> prepared = prepare(spec, /* rollback= */ true);
 
         return DryRunAbort.update(store, dryRun, tx -> {
-            if (!plan.equals(RollbackPlan.of(tx, stack, number))) {
+            if (!plan.equals(RollbackPlan.of(tx, stack, number, later))) {
                 throw ControlErrors.outOfSequence("stack", stack);
             }
             firstChange.accept(tx);
@@ -281,7 +292,8 @@ public final class StackOperations implements ControlMethods {
             List<StackChange> changes =
                     new StackDeployment(stack, tx, serviceWriter, by).apply(prepared, spec, removed, Mode.ROLLBACK);
             release.rollBack(revision(plan.files(), by, plan.commit()).setRollbackTo(plan.revision()), changes);
-            return Stream.concat(changes.stream(), restorable.warnings().stream())
+            return Stream.of(changes, plan.notes(), restorable.warnings())
+                    .flatMap(List::stream)
                     .toList();
         });
     }

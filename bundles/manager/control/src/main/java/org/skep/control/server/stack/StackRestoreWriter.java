@@ -17,6 +17,7 @@ import org.skep.control.server.content.ContentReference;
 import org.skep.control.server.content.StoredContent;
 import org.skep.control.server.service.RouteLabelMerge;
 import org.skep.control.server.service.ServiceWriter;
+import org.skep.control.server.stack.ReleaseUndo.LaterUpdates;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Names;
@@ -59,8 +60,9 @@ record StackRestoreWriter(StackMembers saved) {
                 .toList();
         Map<StackObjects.Key, Message> removed = new LinkedHashMap<>();
         unsuccessfulRelease()
-                .ifPresent(history -> removed.putAll(
-                        new ReleaseUndo(saved.view(), history, 0).rollback().written()));
+                .ifPresent(history -> removed.putAll(new ReleaseUndo(saved.view(), history, 0)
+                        .plan(LaterUpdates.UNDO)
+                        .written()));
         removed.entrySet()
                 .removeIf(object -> !(object.getValue() instanceof ServiceSpec spec
                         && saved.view().services().named(object.getKey().name()).isEmpty()
@@ -176,7 +178,7 @@ record StackRestoreWriter(StackMembers saved) {
     List<StackChange> warnings() {
         return unsuccessfulRelease().stream()
                 .flatMap(history -> {
-                    ReleaseUndo.Plan undo = new ReleaseUndo(saved.view(), history, 0).rollback();
+                    ReleaseUndo.Plan undo = new ReleaseUndo(saved.view(), history, 0).plan(LaterUpdates.UNDO);
                     Set<StackObjects.Key> rolledBack = new HashSet<>(rolledBackServices());
                     rolledBack.addAll(removedProtectedServices().keySet());
                     String changed = Stream.concat(undo.written().keySet().stream(), undo.removed().stream())
