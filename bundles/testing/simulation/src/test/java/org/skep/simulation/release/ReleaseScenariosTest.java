@@ -30,6 +30,7 @@ import org.skep.control.server.ManagerFixture;
 import org.skep.control.server.content.ContentMethods;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.service.CheckedUpdateWriter;
+import org.skep.control.server.stack.StackMembers;
 import org.skep.git.GitSecrets;
 import org.skep.git.GitStackSource;
 import org.skep.git.SyncController;
@@ -622,6 +623,18 @@ class ReleaseScenariosTest {
 
         assertThat(shop.ingress.localView().secret("shop_secret").map(SecretValue::reveal))
                 .contains(expected);
+    }
+
+    @Test
+    void restoreOfTheSwarmStartsNoCanaryAndIsInTheHistory() throws InterruptedException {
+        deploy(CANARY);
+        BackupContent backup = shop.swarm.backUp();
+        deploy(FIRST);
+        shop.swarm.stacks.restore(
+                new StackMembers(StackMembers.ANY_STACK, backup.objects()), Revisions.SWARM, false, tx -> List.of());
+        shop.swarm.settle();
+        assertThat(shop.swarm.runningImages(WEB)).containsExactly("app:good2", "app:good2");
+        assertThat(shop.history().get(0).getRollbackTo()).isEqualTo(1);
     }
 
     @Test

@@ -99,7 +99,7 @@ public final class StackDeployment {
         pruner.pruneServices(removed);
         prepared.accept(this);
         deployContents(spec);
-        if (mode != Mode.ROLLBACK) {
+        if (mode != Mode.ROLLBACK || members.isWholeSwarm()) {
             changes.replaceAll(this::withRevertWarning);
         }
         deployServices(spec.getServicesList(), mode);
@@ -370,7 +370,8 @@ public final class StackDeployment {
             boolean newTasks = ServiceSpecUpdater.tasksDiffer(before, resolved);
             FailedServiceRetry retry =
                     new FailedServiceRetry(tx, service, serviceWriter.clock().instant());
-            boolean retried = !newTasks && mode != Mode.DEPLOY_WITHOUT_RETRY && retry.isNeeded();
+            boolean retried =
+                    !newTasks && mode != Mode.DEPLOY_WITHOUT_RETRY && !members.isWholeSwarm() && retry.isNeeded();
             if (retried) {
                 retry.removeFailedTasks();
             }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
+import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
 import org.skep.store.Transaction;
 import org.skep.store.volume.VolumeLease;
@@ -79,21 +81,44 @@ record StackRestoreWriter(StackMembers saved) {
     List<StackChange> write(
             Transaction tx, StackSpec spec, Consumer<StackDeployment> prepared, ServiceWriter services, Requester by) {
         StackDeployment deployment = new StackDeployment(saved.stack(), tx, services, by);
-        if (saved.stack().equals(StackMembers.ANY_STACK)) {
-            return deployment.apply(
-                    prepared,
-                    withVersions(tx, spec, deployment),
-                    key -> false,
-                    StackDeployment.Mode.DEPLOY_WITHOUT_RETRY);
-        }
-        ReleaseWriter release =
-                new ReleaseWriter(saved.stack(), tx, services.clock().instant());
+        Map<String, ReleaseWriter> releases = new TreeMap<>();
+        stacks(tx)
+                .forEach(stack -> releases.put(
+                        stack, new ReleaseWriter(stack, tx, services.clock().instant())));
         saved.services().forEach(service -> restoreCompletedSteps(tx, service));
         StackSpec objects = withVersions(tx, spec, deployment);
         Set<StackObjects.Key> kept = StackObjects.of(objects).keySet();
         List<StackChange> changes = deployment.apply(
-                prepared, objects, key -> key.isService() && !kept.contains(key), StackDeployment.Mode.ROLLBACK);
+                prepared,
+                objects,
+                key -> !saved.isWholeSwarm() && key.isService() && !kept.contains(key),
+                StackDeployment.Mode.ROLLBACK);
 
+        if (!saved.isWholeSwarm()) {
+            prepareForData(tx, changes);
+        }
+        releases.forEach((stack, release) -> {
+            Set<StackObjects.Key> members =
+                    StackObjects.serving(new StackMembers(stack, tx)).keySet();
+            List<StackChange> own = changes.stream()
+                    .filter(change -> members.contains(new StackObjects.Key(change.getNoun(), change.getName())))
+                    .toList();
+            if (!saved.isWholeSwarm()
+                    || own.stream().anyMatch(change -> change.getAction() != StackChange.Action.NONE)) {
+                new StackRestoreWriter(new StackMembers(stack, saved.view())).record(release, by, own);
+            }
+        });
+        return changes;
+    }
+
+    /** In a restore of the swarm, a stack without a history gets the backup's history instead of a new revision. */
+    private Stream<String> stacks(Transaction tx) {
+        return saved.isWholeSwarm()
+                ? Revisions.ofAllStacks(tx).stream().map(Revisions::stackOf).distinct()
+                : Stream.of(saved.stack());
+    }
+
+    private void prepareForData(Transaction tx, List<StackChange> changes) {
         // In a rolling update, the code that damaged the data would run on the restored data.
         changes.stream()
                 .flatMap(change -> tx.services().get(change.getId()).stream()
@@ -107,8 +132,10 @@ record StackRestoreWriter(StackMembers saved) {
         saved.view().volumes().all().stream()
                 .filter(Volume::hasPendingRestore)
                 .forEach(volume -> awaitData(tx, volume));
+    }
 
-        // As after any other rollback, a Git repository must not deploy its newest commit again.
+    /** As after any other rollback, a Git repository must not deploy its newest commit again. */
+    private void record(ReleaseWriter release, Requester by, List<StackChange> changes) {
         restoredRevision()
                 .ifPresent(revision -> release.restore(
                         StackOperations.revision(
@@ -119,7 +146,6 @@ record StackRestoreWriter(StackMembers saved) {
                                         revision.getRelease().getCommit())
                                 .setRollbackTo(revision.getNumber()),
                         changes));
-        return changes;
     }
 
     /** Gives each service the content that the service had, which may be older than the newest content. */
