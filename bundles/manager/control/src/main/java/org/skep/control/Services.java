@@ -2,8 +2,10 @@ package org.skep.control;
 
 import static org.skep.control.LeaderStub.reference;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import org.skep.protocol.SecretReference;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Version;
@@ -65,12 +67,33 @@ public final class Services extends ObjectReader<Service> {
      * @throws org.skep.api.SkepException {@code NO_PREVIOUS_SPEC} or {@code NO_SUCH_REVISION}
      */
     public Service rollback(String id, long version, OptionalLong revision, Requester by) {
-        return api.call(leader -> leader.rollbackService(RollbackServiceRequest.newBuilder()
+        return rollback(rollbackRequest(id, version, revision, by).build(), /* dryRun= */ false);
+    }
+
+    public Service rollback(RollbackServiceRequest request, boolean dryRun) {
+        return api.call(leader -> dryRun ? leader.planServiceRollback(request) : leader.rollbackService(request));
+    }
+
+    public static RollbackServiceRequest.Builder rollbackRequest(
+            String id, long version, OptionalLong revision, Requester by) {
+        return RollbackServiceRequest.newBuilder()
                 .setId(id)
                 .setVersion(Version.newBuilder().setIndex(version))
                 .setRevision(revision.orElse(0))
-                .setBy(by)
-                .build()));
+                .setBy(by);
+    }
+
+    /** Returns the names of the secrets that have an earlier version in the second specification. */
+    public static List<String> earlierSecrets(ServiceSpec current, ServiceSpec restored) {
+        // The ID of a later version is the first ID and a number.
+        Comparator<String> byAge = Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
+        return restored.getTask().getContainer().getSecretsList().stream()
+                .filter(old -> current.getTask().getContainer().getSecretsList().stream()
+                        .anyMatch(used -> used.getSecretName().equals(old.getSecretName())
+                                && byAge.compare(old.getSecretId(), used.getSecretId()) < 0))
+                .map(SecretReference::getSecretName)
+                .distinct()
+                .toList();
     }
 
     public void remove(String reference) {

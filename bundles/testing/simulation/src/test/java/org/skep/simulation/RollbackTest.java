@@ -120,6 +120,20 @@ class RollbackTest {
                                 "service app_db stays"));
     }
 
+    @Test
+    void serviceRollbackDoesNotSilentlyUndoRotation() {
+        world.run(Clients.ADMIN, "secret create key -", "old");
+        run("service create --no-resolve-image --name web --secret key web");
+        world.run(Clients.ADMIN, "secret update key -", "new");
+        world.time.advance(30);
+        long index = world.view().index();
+        assertThat(world.run("service rollback web").output()).contains("replaced content of secret key", "--force");
+        assertThat(run("service rollback --force --dry-run web")).contains("earlier version of secret key");
+        assertThat(world.view().index()).isEqualTo(index);
+        assertThat(run("service rollback --to 1 web")).contains("earlier version of secret key");
+        assertThat(run("service rollback web")).doesNotContain("earlier version");
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

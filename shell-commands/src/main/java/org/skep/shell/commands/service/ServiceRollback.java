@@ -45,6 +45,12 @@ public final class ServiceRollback implements ShellCommand {
             completionCandidates = RevisionNumbers.class)
     private Long revision;
 
+    @Option(names = "--dry-run", description = "Show the changes without applying them")
+    private boolean dryRun;
+
+    @Option(names = "--force", description = "Roll back even if that undoes the rotation of a secret")
+    private boolean force;
+
     @Mixin
     private WaitOptions waitOptions = new WaitOptions();
 
@@ -66,7 +72,11 @@ public final class ServiceRollback implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         OptionalLong target = revision == null ? OptionalLong.empty() : OptionalLong.of(revision);
-        Service service = ConflictRetry.run(() -> new RollbackOperation(control, session).run(reference, target));
+        Service service =
+                ConflictRetry.run(() -> new RollbackOperation(control, session, force, dryRun).run(reference, target));
+        if (dryRun) {
+            return Outcome.done();
+        }
         Outcome outcome = waitOptions.printAndWait(
                 reference, new ServiceConvergence(control, clock, session), service, Goal.ROLLED_BACK);
         serviceOptions.warnings(service.getSpec()).forEach(line -> session.err().println("warning: " + line));

@@ -113,7 +113,8 @@ public final class ServiceUpdate implements ShellCommand, DynamicFlags, Validata
 
     private Service update(ParsedFlags flags, Session session) {
         if (rollback) {
-            return new RollbackOperation(control, session).run(reference, OptionalLong.empty());
+            return new RollbackOperation(control, session, /* force= */ false, /* dryRun= */ false)
+                    .run(reference, OptionalLong.empty());
         }
         Service current = control.services().get(reference);
         ServiceFields.checkUpdate(flags, current.getSpec());

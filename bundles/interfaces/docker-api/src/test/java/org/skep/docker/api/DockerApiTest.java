@@ -32,11 +32,13 @@ import org.skep.docker.api.http.EngineResponse;
 import org.skep.docker.api.testing.PartialStub;
 import org.skep.docker.api.testing.RecordingExchange;
 import org.skep.http.Exchange;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Cluster;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.UpdateChecks;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.Invitation;
 import org.skep.protocol.control.TaskCounts;
@@ -229,6 +231,20 @@ class DockerApiTest {
                 .isEqualTo(200);
         assertThat(get("/services?status=true").text())
                 .contains("\"ServiceStatus\":{\"RunningTasks\":1,\"DesiredTasks\":2,\"CompletedTasks\":0}");
+    }
+
+    @Test
+    void unpromotedCanaryIsNotUpToDate() throws IOException {
+        services.set(
+                0,
+                CheckedUpdates.with(
+                        services.get(0),
+                        UpdateChecks.newBuilder()
+                                .setStage(UpdateChecks.Stage.CANARIES_RUNNING)
+                                .build()));
+        assertThat(get("/tasks?" + filters("{\"service\":[\"web1\"],\"_up-to-date\":[\"true\"]}"))
+                        .text())
+                .isEqualToIgnoringWhitespace("[]");
     }
 
     @Test

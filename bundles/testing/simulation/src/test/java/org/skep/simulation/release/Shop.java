@@ -186,6 +186,7 @@ final class Shop implements AutoCloseable {
 
     void rollBackWeb(String user) {
         as(user).call(leader -> leader.rollbackService(RollbackServiceRequest.newBuilder()
+                .setForce(true)
                 .setId(web().getId())
                 .setVersion(web().getMeta().getVersion())
                 .setBy(by(user))

@@ -11,8 +11,10 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.Services;
 import org.skep.control.Stacks;
 import org.skep.control.server.ControlMethods;
+import org.skep.control.server.DryRunAbort;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
@@ -93,9 +95,8 @@ public final class ServiceOperations implements ControlMethods {
         api.addUnary(
                 ControlGrpc.getUpdateServiceMethod(),
                 call -> update(call.getId(), call.getVersion().getIndex(), call.getSpec(), call.getBy()));
-        api.addUnary(
-                ControlGrpc.getRollbackServiceMethod(),
-                call -> rollback(call.getId(), call.getVersion().getIndex(), revision(call), call.getBy()));
+        api.addUnary(ControlGrpc.getRollbackServiceMethod(), call -> rollback(call, /* dryRun= */ false));
+        api.addUnary(ControlGrpc.getPlanServiceRollbackMethod(), call -> rollback(call, /* dryRun= */ true));
         api.addAction(ControlGrpc.getRemoveServiceMethod(), call -> remove(call.getReference()));
         api.addList(
                 ControlGrpc.getGetServiceHistoryMethod(),
@@ -180,6 +181,13 @@ public final class ServiceOperations implements ControlMethods {
     }
 
     public Service rollback(String id, long version, OptionalLong revision, Requester by) {
+        return rollback(Services.rollbackRequest(id, version, revision, by).build(), /* dryRun= */ false);
+    }
+
+    private Service rollback(RollbackServiceRequest request, boolean dryRun) {
+        String id = request.getId();
+        long version = request.getVersion().getIndex();
+        OptionalLong revision = revision(request);
         store.requireLeader();
         View view = store.view();
         // Plug-ins cannot be called in the transaction, which rejects any other version of the service.
@@ -189,14 +197,18 @@ public final class ServiceOperations implements ControlMethods {
                 .map(service -> target(view, service, revision).getSpec())
                 .map(List::of)
                 .ifPresent(specs -> extensions.validateRollback(store, specs, other -> false, Map.of()));
-        return readBack(store.update(tx -> {
+        Service result = DryRunAbort.update(store, dryRun, tx -> {
             Service service = getAtVersion(tx, id, version);
             Revision target = target(tx, service, revision);
             ServiceSpec spec = ServiceResolver.resolve(target.getSpec(), target.getSpec(), tx);
             serviceWriter.check(id, service.getSpec(), spec, tx);
+            if (revision.isEmpty() && !request.getForce()) {
+                RollbackTarget.requireNoCompletedRotation(tx, service, spec);
+            }
             return serviceWriter.rollback(
-                    tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), spec), target, by);
-        }));
+                    tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), spec), target, request.getBy());
+        });
+        return dryRun ? result : readBack(result);
     }
 
     private static Revision target(View view, Service service, OptionalLong revision) {

@@ -17,6 +17,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.Stacks;
 import org.skep.control.server.ControlMethods;
+import org.skep.control.server.DryRunAbort;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
