@@ -134,6 +134,16 @@ class RollbackTest {
         assertThat(run("service rollback web")).doesNotContain("earlier version");
     }
 
+    @Test
+    void dockerClientIsWarnedAboutRemovedRoute() {
+        deploy("", "web: {image: web, x-skep: {routes: ['shop.test:80']}}");
+        assertThat(world.clients
+                        .dockerUpdate(Clients.ADMIN, world.services().get(0), spec -> spec.getAnnotationsBuilder()
+                                .removeLabels("skep.route"))
+                        .output())
+                .contains("removes the route shop.test:80");
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

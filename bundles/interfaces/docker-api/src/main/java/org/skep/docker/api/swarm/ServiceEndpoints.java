@@ -3,6 +3,7 @@ package org.skep.docker.api.swarm;
 import static org.skep.control.access.Permission.MANAGE_SERVICES;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -144,6 +145,8 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
         Service service = control.services().get(call.name());
         ServiceSpec requested = new ServiceNetworkResolver(engine).resolve(ServiceTree.spec(json, service.getSpec()));
         Optional<String> rollback = call.query("rollback").filter(value -> !NO_ROLLBACK.contains(value));
+        List<String> warnings = new ArrayList<>(
+                DeprecatedNetworks.warnings(json, service.getSpec()).orElse(List.of()));
         if (rollback.isPresent()) {
             if (!rollback.get().equals("previous")) {
                 throw SkepException.user(
@@ -155,10 +158,10 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
                     .apply(call, ExtensionFieldMerger.merge(service.getSpec(), requested));
             ServiceSpec kept = RedeployedReplicas.keepManagedCount(service, spec);
             control.services().update(service.getId(), version, kept, call.requester());
+            RemovedRoutes.warnings(service.getSpec(), kept).forEach(warnings::add);
         }
         Map<String, Object> response = new HashMap<>();
-        response.put(
-                "Warnings", DeprecatedNetworks.warnings(json, service.getSpec()).orElse(null));
+        response.put("Warnings", warnings.isEmpty() ? null : warnings);
         call.respond(response);
     }
 
