@@ -17,6 +17,7 @@ import org.skep.docker.api.http.JsonCache;
 import org.skep.docker.api.http.ReadHandlers;
 import org.skep.docker.json.TaskTree;
 import org.skep.docker.json.Tree;
+import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.ContainerStatus;
 import org.skep.protocol.Node;
 import org.skep.protocol.PreStartSteps;
@@ -127,6 +128,7 @@ public record TaskEndpoints(Control control, ReadHandlers reads, JsonCache<Task>
                 control.services().list().stream().collect(Collectors.toMap(Service::getId, service -> service));
         Map<String, Node> nodes = control.nodes().list().stream().collect(Collectors.toMap(Node::getId, node -> node));
         return task -> services.containsKey(task.getServiceId())
+                && !CheckedUpdates.isCanary(task, services.get(task.getServiceId()))
                 && !Outdated.test(task, services.get(task.getServiceId()), id -> Optional.ofNullable(nodes.get(id)));
     }
 }
