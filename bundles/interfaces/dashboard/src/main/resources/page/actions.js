@@ -4,6 +4,7 @@ import { h, render } from './dom.js';
 import { live, sessionUrl } from './state.js';
 
 const ROLES = ['viewer', 'operator', 'admin'];
+const POLL_INTERVAL = 3_000;
 
 export const hasRole = role => ROLES.indexOf(live.me.role) >= ROLES.indexOf(role);
 
@@ -24,6 +25,19 @@ async function runOnPage(query, args) {
   if (status) throw new Error(err.replace(/^Error: /, '').trim() || `The command exited with status ${status}`);
   return out;
 }
+
+/** Shows the output of a shell command. Runs the command again when the key changes, and while isPending accepts the output. */
+export const commandOutput = (key, args, renderOutput, isPending = () => false) =>
+  h('div', { key, mount: node => {
+    const load = () => runCommand(...args).then(
+      out => {
+        render(node, renderOutput(out));
+        if (isPending(out)) setTimeout(() => node.isConnected && load(), POLL_INTERVAL);
+      },
+      e => render(node, h('p', { class: 'error', role: 'alert' }, e.message), h('button', { type: 'button', class: 'more', onclick: load }, 'Retry')));
+    render(node, h('p', { class: 'muted' }, 'Loading…'));
+    load();
+  } });
 
 const shellQuote = arg => (/^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", `'\\''`)}'`);
 
@@ -56,7 +70,7 @@ function openCommandDialog(title, fields, args, submitLabel, query) {
     render(dialog,
       h('form', { method: 'dialog', onsubmit: submit, oninput: draw },
         h('h2', null, title),
-        fields(),
+        fields(values()),
         h('p', { class: 'command' }, h('span', { class: 'muted' }, 'Equivalent command'), h('code', null, `skep ${buildArgs().map(shellQuote).join(' ')}`)),
         h('p', { class: 'error', role: 'alert' }, errorMessage),
         h('div', { class: 'buttons' },

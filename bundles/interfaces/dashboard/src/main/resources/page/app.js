@@ -64,7 +64,7 @@ function draw() {
   else if (!live.nodes.length && !live.swarm.managers) render(main, h('div', { key: 'none' }, noClusterStatePage()));
   else render(main, h('div', { key: section + (rest[0] ?? '') + (ownPage ? subject : '') }, (rest[0] && detailView ? detailView : listView)(live, rest, new URLSearchParams(location.search))));
   // Pages without sections need only the list of the plug-ins' pages.
-  const hasSections = ['', 'plugins', 'pages'].includes(section) || (['services', 'nodes'].includes(section) && rest[0]);
+  const hasSections = ['', 'plugins', 'pages'].includes(section) || (['services', 'nodes', 'stacks'].includes(section) && rest[0]);
   if (live.lastUpdate && !hasSections) sectionsOf('none');
   announceNewProblems();
 }

@@ -5,12 +5,16 @@ import static org.awaitility.Awaitility.await;
 import static org.skep.api.testing.Requirement.CHROMIUM;
 import static org.skep.api.testing.Requirement.SSH;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.testing.FreePort;
 import org.skep.api.testing.Requires;
 
@@ -86,6 +90,29 @@ class DashboardIT {
     void backupsPageShowsWhatWouldBeLost() {
         navigate("/pages/backups");
         browser.awaitText("state, images and plug-ins", "Everything", "swarm backup --target");
+    }
+
+    @Test
+    void stackPageShowsHistoryAndRollsBackWithPreview(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("compose.yml");
+        for (String version : List.of("one", "two")) {
+            Files.writeString(
+                    file,
+                    "services: {app: {image: 'app:" + version
+                            + "', command: sleep 60, network_mode: host, deploy: {replicas: 0}}}");
+            node.skep("stack deploy --resolve-image never -c " + file + " shop").expectSuccess();
+        }
+        node.skep("volume create --label com.docker.stack.namespace=shop shop_data")
+                .expectSuccess();
+        browser.retryUntilText("app:one -> app:two", () -> navigate("/stacks/shop"));
+        browser.awaitText("shop_data", "Succeeded");
+        browser.retryUntilText("app:two -> app:one", () -> browser.click("Roll back to this revision"));
+        browser.retryUntilText("rolled back to 1", () -> {
+            navigate("/stacks/shop");
+            browser.click("Roll back to this revision");
+            browser.evaluate(browser.awaitElement("dialog button.main") + ".click()");
+        });
+        node.skep("stack rm shop").expectSuccess();
     }
 
     @Test

@@ -1,9 +1,10 @@
-import { commandButton, formField, hasRole, runCommand } from '../actions.js';
-import { h, render } from '../dom.js';
+import { commandButton, commandOutput, formField, hasRole } from '../actions.js';
+import { h } from '../dom.js';
 import { describeProgress, listReasons } from '../health.js';
 import { archivedLogs, logViewer } from '../logs.js';
 import { activeTasks, networkLink, notFound, progressBar, propertyList, relativeTime, serviceState, stackLink, statusBadge, taskTable, withRelativeTimes } from '../components.js';
 import { capitalize, formatPort, pluralize, stripDigest } from '../format.js';
+import { revisionList, rollbackButton } from '../revisions.js';
 import { sectionList, sectionsOf } from '../sections.js';
 
 const TABS = { '': 'Overview', logs: 'Logs', history: 'History', settings: 'Inspect' };
@@ -79,10 +80,7 @@ function actionButtons(it) {
         it.name,
       ],
     }),
-    it.revision > 1 && !it.canaries && commandButton('Roll back', {
-      title: `Roll back ${it.name} to its previous revision?`,
-      args: () => ['service', 'rollback', '--detach', it.name],
-    }),
+    it.revision > 1 && !it.canaries && rollbackButton('service', it.name),
     commandButton('Restart', {
       title: `Restart all tasks of ${it.name}?`,
       fields: () => h('p', null, 'The tasks are replaced in a rolling update that follows the update settings of the service.'),
@@ -104,36 +102,7 @@ function tasksTab(it) {
   ];
 }
 
-/** Shows the output of a shell command, and runs it again when the service's revision changes. */
-const commandOutput = (it, tabName, args, renderOutput) =>
-  h('div', { key: `${tabName} ${it.id} ${it.revision}`, mount: node => {
-    const load = () => {
-      render(node, h('p', { class: 'muted' }, 'Loading…'));
-      runCommand(...args).then(
-        out => render(node, renderOutput(out)),
-        e => render(node, h('p', { class: 'error', role: 'alert' }, e.message), h('button', { type: 'button', class: 'more', onclick: load }, 'Retry')));
-    };
-    load();
-  } });
-
-const historyTab = it =>
-  commandOutput(it, 'history', ['service', 'history', '--no-trunc', '--format', 'json', it.name], out => {
-    const revisions = out.trim().split('\n').filter(Boolean).map(line => JSON.parse(line));
-    return h('ol', { class: 'history' }, revisions.map(revision => {
-      const number = parseInt(revision.Revision, 10);
-      const now = number === it.revision;
-      return h('li', { key: number },
-        h('span', { class: 'number' }, number),
-        h('div', null,
-          h('p', { class: 'muted' }, relativeTime(Date.parse(revision.CreatedAt.replace(/^(\S+) (\S+) ([+-]\d{4}).*/, '$1T$2$3')) || Date.parse(revision.CreatedAt)), ` by ${revision.By.replace(/ from \S+$/, '')}`, now && ', current'),
-          h('ul', { class: 'changes' }, revision.Change.split(', ').map(text => h('li', null, h('code', null, text))))),
-        !now && commandButton('Roll back to this revision', {
-          title: `Roll back ${it.name} to revision ${number}?`,
-          submitLabel: 'Roll back',
-          args: () => ['service', 'rollback', '--detach', '--to', String(number), it.name],
-        }));
-    }));
-  });
+const historyTab = it => revisionList('service', it.name, `${it.id} ${it.revision}`);
 
 const inspectTab = it =>
-  commandOutput(it, 'settings', ['service', 'inspect', '--pretty', it.name], out => h('pre', { class: 'code-block' }, out));
+  commandOutput(`settings ${it.id} ${it.revision}`, ['service', 'inspect', '--pretty', it.name], out => h('pre', { class: 'code-block' }, out));

@@ -1,7 +1,10 @@
 import { h } from '../dom.js';
 import { filterInput, matchesFilter, networkLink, notFound, relativeTime, serviceState, stackLink, statusBadge, table } from '../components.js';
 import { pluralize } from '../format.js';
+import { revisionList, rollbackButton } from '../revisions.js';
+import { sectionList, sectionsOf } from '../sections.js';
 import { serviceTable } from './services.js';
+import { volumeTable } from './volumes.js';
 
 /** A stack's status is the worst status of its services. */
 function stackState({ services }) {
@@ -24,13 +27,18 @@ export function stackList({ stacks }, _, query) {
   ];
 }
 
-export function stackDetail({ stacks }, [name]) {
+export function stackDetail({ stacks, volumes }, [name]) {
   const it = stacks.find(stack => stack.name === name);
   if (!it) return notFound('stack', name);
+  const ownVolumes = volumes.filter(volume => volume.stack === name);
   return [
-    h('header', { class: 'title' }, h('h1', null, it.name), statusBadge(...stackState(it))),
+    h('header', { class: 'title' }, h('h1', null, it.name), statusBadge(...stackState(it)), h('div', { class: 'buttons' }, rollbackButton('stack', name))),
     h('h2', null, pluralize(it.services.length, 'service')),
     serviceTable(it.services, 'This stack has no services.', 'Stack'),
+    sectionList(sectionsOf('stack', name)),
+    ownVolumes.length > 0 && [h('h2', null, 'Volumes'), volumeTable(ownVolumes)],
     it.networks.length > 0 && [h('h2', null, 'Networks'), h('ul', { class: 'plain' }, it.networks.map(network => h('li', { key: network.id }, networkLink(network))))],
+    h('h2', { key: 'history' }, 'History'),
+    revisionList('stack', name, it.services.map(service => `${service.id} ${service.revision} ${service.phase}`).join()),
   ];
 }

@@ -11,15 +11,18 @@ export function volumeList({ volumes }, _, query) {
   const filter = query.get('q') ?? '';
   return [
     h('header', { class: 'title' }, h('h1', null, 'Volumes'), filterInput('Filter by name, driver or node', filter)),
-    table('Volumes', [
-      ['Volume', volume => volume.name],
-      ['Driver', volume => volume.driver],
-      ['Nodes', volume => volume.nodes.join(', ')],
-      ['Size', volume => (volume.size < 0 ? '' : formatBytes(volume.size)), 'number'],
-      ['Last backup', lastBackup],
-      ['Relocate', volume => volume.relocate, 'wide'],
-      ['Status', volume => volume.status, 'rest'],
-    ], volumes.filter(volume => matchesFilter(filter, volume.name, volume.driver, volume.nodes, volume.status)),
-    volumes.length ? 'No volumes match the filter.' : 'There are no volumes.'),
+    volumeTable(volumes.filter(volume => matchesFilter(filter, volume.name, volume.driver, volume.nodes, volume.status)),
+      volumes.length ? 'No volumes match the filter.' : 'There are no volumes.'),
   ];
 }
+
+export const volumeTable = (volumes, emptyText) =>
+  table('Volumes', [
+    ['Volume', volume => volume.name],
+    ['Driver', volume => volume.driver],
+    ['Nodes', volume => volume.nodes.join(', ')],
+    ['Size', volume => (volume.size < 0 ? '' : formatBytes(volume.size)), 'number'],
+    ['Last backup', lastBackup],
+    ['Relocate', volume => volume.relocate, 'wide'],
+    ['Status', volume => volume.status, 'rest'],
+  ], volumes, emptyText);

@@ -28,6 +28,8 @@ record DashboardCommandHandler(Lines commandRunner, PluginPanels panels) {
             "service promote",
             "service history",
             "service inspect",
+            "stack history",
+            "stack rollback",
             "node update",
             "node promote",
             "node demote");

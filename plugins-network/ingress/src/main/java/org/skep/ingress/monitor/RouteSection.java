@@ -55,7 +55,7 @@ public final class RouteSection implements DashboardSection {
 
     @Override
     public Set<Page> pages() {
-        return Set.of(Page.OWN, Page.OVERVIEW, Page.SERVICE);
+        return Set.of(Page.OWN, Page.OVERVIEW, Page.SERVICE, Page.STACK);
     }
 
     @Override
@@ -72,8 +72,7 @@ public final class RouteSection implements DashboardSection {
         // A probe of a lost host is slow, and the overview must stay fast during an incident.
         TargetProbe targets = page == Page.OWN ? probe : bindings -> Set.of();
         List<Entry> entries = RouteStatus.all(view, targets).stream()
-                .filter(route ->
-                        subject.isEmpty() || subject.equals(page == Page.SERVICE ? route.service() : route.address()))
+                .filter(route -> subject.isEmpty() || subject.equals(subjectOf(route, page, view)))
                 .map(route -> new Entry(route, traffic(route)))
                 .sorted(Comparator.comparing(Entry::traffic, TrafficHistory.Current.ORDER))
                 .toList();
@@ -89,7 +88,7 @@ public final class RouteSection implements DashboardSection {
         List<Row> rows = entries.stream()
                 .map(entry -> row(entry, view, columns.size(), page))
                 .toList();
-        List<Chart> charts = subject.isEmpty() || entries.isEmpty()
+        List<Chart> charts = subject.isEmpty() || entries.isEmpty() || page == Page.STACK
                 ? List.of()
                 : charts(page, entries.get(0).route(), view);
         return new Content(columns, rows, charts, problem(entries));
@@ -155,6 +154,17 @@ public final class RouteSection implements DashboardSection {
                 .map(since ->
                         Cell.state("Failing since " + Texts.time(since) + (ready ? "" : ": " + status), Cell.State.BAD))
                 .orElse(Cell.state(status, ready ? Cell.State.GOOD : Cell.State.BAD));
+    }
+
+    private static String subjectOf(RouteStatus route, Page page, SwarmView view) {
+        return switch (page) {
+            case SERVICE -> route.service();
+            case STACK ->
+                view.service(route.service())
+                        .flatMap(service -> service.definition().stack())
+                        .orElse("");
+            default -> route.address();
+        };
     }
 
     private static List<Chart> charts(Page page, RouteStatus route, SwarmView view) {

@@ -21,7 +21,9 @@ public interface DashboardSection {
         /** The subject is the ID of the node. */
         NODE,
         /** The page that also shows each {@link Panel}. */
-        PLUGINS
+        PLUGINS,
+        /** The subject is the name of the stack. */
+        STACK
     }
 
     /** A row, with one cell for each column. */

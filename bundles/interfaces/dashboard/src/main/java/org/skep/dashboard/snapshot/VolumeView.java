@@ -2,6 +2,7 @@ package org.skep.dashboard.snapshot;
 
 import java.time.Instant;
 import java.util.Map;
+import org.skep.control.Stacks;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeBackupSummary;
@@ -14,17 +15,26 @@ final class VolumeView {
     static Map<String, Object> of(Volume volume) {
         VolumeSummary summary = new VolumeSummary(volume);
         return Map.of(
-                "name", Names.of(volume),
-                "driver", volume.getSpec().getDriver().getName(),
-                "nodes", summary.nodes(),
-                "size", summary.sizeBytes().orElse(-1L),
+                "name",
+                Names.of(volume),
+                "stack",
+                Stacks.nameOf(volume.getSpec().getAnnotations()),
+                "driver",
+                volume.getSpec().getDriver().getName(),
+                "nodes",
+                summary.nodes(),
+                "size",
+                summary.sizeBytes().orElse(-1L),
                 "backupAt",
-                        new VolumeBackupSummary(volume)
-                                .lastSuccess()
-                                .map(Instant::toEpochMilli)
-                                .orElse(0L),
-                "backupFailed", new VolumeBackupSummary(volume).lastFailed(),
-                "relocate", summary.relocate(),
-                "status", summary.status());
+                new VolumeBackupSummary(volume)
+                        .lastSuccess()
+                        .map(Instant::toEpochMilli)
+                        .orElse(0L),
+                "backupFailed",
+                new VolumeBackupSummary(volume).lastFailed(),
+                "relocate",
+                summary.relocate(),
+                "status",
+                summary.status());
     }
 }
