@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
@@ -142,6 +143,41 @@ class RollbackTest {
                                 .removeLabels("skep.route"))
                         .output())
                 .contains("removes the route shop.test:80");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "mode: replicated-job, renamed",
+        "restart_policy: {condition: none}, renamed",
+        "mode: replicated-job, updated",
+        "mode: replicated-job, old version"
+    })
+    void rollbackNeedsNoHistoryOfTheJob(String mode, String variant) {
+        deploy("", withMigration(mode, "good1", "good1"));
+        deploy(
+                "--prune",
+                withMigration(mode, "good2", "crash2")
+                        .replace("migrate", variant.equals("renamed") ? "schema" : "migrate"));
+        if (variant.equals("updated")) {
+            run("service update --env-add DEBUG=1 app_migrate");
+        } else if (variant.equals("old version")) {
+            world.manager.store.write(tx -> world.services()
+                    .forEach(service -> tx.update(service.toBuilder()
+                            .clearCompletedPrograms()
+                            .clearStartedPrograms()
+                            .build())));
+        }
+        world.hosts.forEach(host -> host.failingServices.add("app_migrate"));
+        run("stack rollback app");
+        assertThat(images("web")).containsExactly("app:good1");
+    }
+
+    @Test
+    void rollbackRunsJobThatHadNotCompleted() {
+        deploy("", withMigration("mode: replicated-job", "crash1", "good1"));
+        deploy("", withMigration("mode: replicated-job", "crash2", "good2"));
+        assertThat(world.run("stack rollback app").output()).contains("did not converge");
+        assertThat(images("web")).isEmpty();
     }
 
     private Clients.Result deploy(String flags, String services) {

@@ -1,7 +1,11 @@
 package org.skep.control.server.service;
 
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.skep.control.server.validation.ServiceValidator;
 import org.skep.protocol.CheckedUpdates;
-import org.skep.protocol.Names;
+import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
@@ -12,12 +16,17 @@ import org.skep.protocol.UpdateHolds;
 import org.skep.store.StartOrder;
 import org.skep.store.Transaction;
 
-/** Applies what distinguishes every rollback and restore from an update: completed work is not repeated. */
-public record RollbackWriter(Transaction tx) {
+/**
+ * Applies what distinguishes every rollback and restore from an update: completed work is not repeated.
+ *
+ * @param completedJobs the awaited jobs that had completed in the restored state, in addition to the {@link ProgramHistory}
+ */
+public record RollbackWriter(Transaction tx, Set<String> completedJobs) {
 
     /**
      * Call this after all restored specifications are stored. Skips canaries, checks, completed steps and awaited jobs.
      *
+     * @param before has only the ID if the rollback has created the service
      * @return whether a job is skipped
      */
     public boolean skipCompletedWork(Service before) {
@@ -29,34 +38,57 @@ public record RollbackWriter(Transaction tx) {
                             .clearChecks());
         }
         PreStartSteps.skipIfCompleted(changed);
-        boolean skipsJob =
-                !service.getJobStatus().equals(before.getJobStatus()) && hasMetCondition(before, service.getSpec());
+        boolean skipsJob = !OnDemandJobs.isOnDemand(service.getSpec())
+                && !service.getJobStatus().equals(before.getJobStatus())
+                && hasMetCondition(before, service.getSpec());
         if (skipsJob) {
-            changed.setJobStatus(
-                    new StartOrder(tx).hasCompleted(before)
-                            ? before.getJobStatus()
-                            : service.getJobStatus().toBuilder()
-                                    .setSkippedIteration(service.getJobStatus()
-                                            .getJobIteration()
-                                            .getIndex())
-                                    .build());
+            long iteration =
+                    Math.max(1, service.getJobStatus().getJobIteration().getIndex());
+            changed.getJobStatusBuilder()
+                    .setSkippedIteration(iteration)
+                    .getJobIterationBuilder()
+                    .setIndex(iteration);
+            if (new StartOrder(tx).hasCompleted(before)) {
+                changed.setJobStatus(before.getJobStatus());
+            }
         }
         tx.update(UpdateHolds.withoutUnusedRetainedSpec(changed.build()));
         return skipsJob;
     }
 
-    /** Whether a service that runs once must keep its specification. Unlike a job, any change would run it again. */
-    public boolean mustStay(Service service, ServiceSpec restored) {
-        return !service.hasJobStatus()
-                && hasMetCondition(service, restored)
-                && new StartOrder(tx).hasCompleted(service);
+    /** Whether a service that runs once must stay as it is, or stay removed. Unlike a job, any change would run it again. */
+    public boolean mustStay(ServiceSpec restored) {
+        Optional<Service> service =
+                tx.services().named(restored.getAnnotations().getName());
+        return !ServiceValidator.isJob(restored)
+                && hasMetCondition(service.orElse(Service.getDefaultInstance()), restored)
+                && service.map(new StartOrder(tx)::hasCompleted).orElse(true);
+    }
+
+    /** Returns the specification without its dependencies on the completed services that stay removed. */
+    public ServiceSpec withoutRemoved(ServiceSpec spec, Set<String> staying) {
+        return spec.toBuilder()
+                .clearDependsOn()
+                .addAllDependsOn(spec.getDependsOnList().stream()
+                        .filter(dependency -> !staying.contains(dependency.getService())
+                                || tx.services().named(dependency.getService()).isPresent())
+                        .toList())
+                .build();
     }
 
     private boolean hasMetCondition(Service job, ServiceSpec restored) {
-        return ProgramHistory.hasCompleted(job, restored.getTask())
-                && tx.services().all().stream()
-                        .flatMap(other -> other.getSpec().getDependsOnList().stream())
-                        .anyMatch(dependency -> dependency.getCondition() == ServiceDependency.Condition.COMPLETED
-                                && dependency.getService().equals(Names.of(job)));
+        String name = restored.getAnnotations().getName();
+        return completedJobs.contains(name)
+                || ProgramHistory.hasCompleted(job, restored.getTask())
+                        && awaitedBy(tx.services().all().stream().map(Service::getSpec))
+                                .anyMatch(name::equals);
+    }
+
+    /** Returns the names of the services for whose completion these services wait. */
+    public static Stream<String> awaitedBy(Stream<ServiceSpec> services) {
+        return services.flatMap(service -> service.getDependsOnList().stream())
+                .filter(dependency -> dependency.getCondition() == ServiceDependency.Condition.COMPLETED)
+                .map(ServiceDependency::getService)
+                .distinct();
     }
 }

@@ -3,6 +3,7 @@ package org.skep.control.server.service;
 import com.google.protobuf.Timestamp;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Set;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerDriverRegistry;
 import org.skep.control.server.authz.RestrictedContent;
@@ -182,7 +183,7 @@ public record ServiceWriter(
         PreStartSteps.retry(changed);
         startNextJobIteration(changed);
         tx.update(Revisions.record(tx, changed.build(), by, target.getNumber()));
-        new RollbackWriter(tx).skipCompletedWork(service);
+        new RollbackWriter(tx, Set.of()).skipCompletedWork(service);
         return new UpdateHoldWriter(tx).afterRollback(service);
     }
 

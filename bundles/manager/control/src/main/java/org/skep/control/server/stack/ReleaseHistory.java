@@ -66,6 +66,17 @@ record ReleaseHistory(String stack, List<Revision> newestFirst) {
                                 + newestFirst.get(newestFirst.size() - 1).getNumber() + " to " + newest().getNumber()));
     }
 
+    /** Whether an awaited job had completed in the target, and the data still has the job's work. */
+    boolean hadCompleted(String job, long number) {
+        Revision target = target(number);
+        return newestFirst.stream()
+                        .noneMatch(later -> later.getNumber() > target.getNumber()
+                                && later.getRelease().getRestoredData())
+                && (number == 0
+                        ? !newest().getRecord().getUnfinishedJobsList().contains(job)
+                        : target.getRelease().getResult() == Result.SUCCEEDED);
+    }
+
     boolean isNewestServing(View view) {
         return SpecsInUse.isServing(view, newest());
     }

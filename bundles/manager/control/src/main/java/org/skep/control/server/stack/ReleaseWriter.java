@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,11 +13,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.service.RollbackTarget;
+import org.skep.control.server.service.RollbackWriter;
 import org.skep.control.server.stack.ReleaseUndo.LaterUpdates;
 import org.skep.control.server.stack.StackObjects.Key;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Names;
+import org.skep.protocol.ProgramHistory;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Times;
@@ -28,6 +31,7 @@ import org.skep.protocol.stack.StackChange.Action;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
+import org.skep.store.StartOrder;
 import org.skep.store.Transaction;
 
 /** Records a release of a stack within one transaction. Create the writer before the stack's objects change. */
@@ -38,6 +42,7 @@ final class ReleaseWriter {
     private final Optional<Revision> last;
     private final boolean replacesUnsuccessful;
     private final List<Service> servicesBefore;
+    private final List<String> unfinishedJobs;
 
     /** The revision and the objects that a rollback of the new release restores. */
     private final long servingRevision;
@@ -66,6 +71,15 @@ final class ReleaseWriter {
         undo = earlier.filter(any -> replacesUnsuccessful && hasServices)
                 .map(any -> new ReleaseUndo(tx, history.orElseThrow(), 0).plan(LaterUpdates.KEEP));
         serving = undo.map(plan -> new ServingState(members, plan).objects()).orElse(existing);
+        unfinishedJobs = RollbackWriter.awaitedBy(StackObjects.toSpec(serving).getServicesList().stream())
+                .filter(job -> Objects.equals(serving.get(Key.service(job)), existing.get(Key.service(job)))
+                        ? tx.services()
+                                .named(job)
+                                .filter(service ->
+                                        ProgramHistory.isSkipped(service) || new StartOrder(tx).hasCompleted(service))
+                                .isEmpty()
+                        : !history.orElseThrow().hadCompleted(job, 0))
+                .toList();
     }
 
     /** Records a deploy. The same files without a change add no revision, but retry a failed release. */
@@ -227,7 +241,7 @@ final class ReleaseWriter {
                 replaced.put(key, after.put(key, spec));
             }
         }
-        return ReleaseUndo.compare(serving, after, replaced);
+        return ReleaseUndo.compare(serving, after, replaced).addAllUnfinishedJobs(unfinishedJobs);
     }
 
     static void end(Transaction tx, Revision revision, Result result, String reason, Instant now) {

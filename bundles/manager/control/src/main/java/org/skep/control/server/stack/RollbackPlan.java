@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.skep.control.server.service.RollbackWriter;
 import org.skep.control.server.stack.ReleaseUndo.LaterUpdates;
 import org.skep.control.server.stack.StackObjects.Key;
 import org.skep.protocol.ServiceSpec;
@@ -16,7 +18,13 @@ import org.skep.store.View;
 
 /** The objects that the rollback of a stack to a revision writes and removes. */
 record RollbackPlan(
-        long revision, String commit, StackSpec files, StackSpec written, Set<Key> removed, List<StackChange> notes) {
+        long revision,
+        String commit,
+        StackSpec files,
+        StackSpec written,
+        Set<Key> removed,
+        List<StackChange> notes,
+        Set<String> completedJobs) {
     /** @param number 0 for the previous revision */
     static RollbackPlan of(View view, String stack, long number, LaterUpdates later) {
         ReleaseHistory history = ReleaseHistory.of(view, stack);
@@ -51,6 +59,10 @@ record RollbackPlan(
                 StackObjects.toSpec(files),
                 StackObjects.toSpec(written),
                 removed,
-                notes);
+                notes,
+                RollbackWriter.awaitedBy(Stream.of(files, written)
+                                .flatMap(objects -> StackObjects.toSpec(objects).getServicesList().stream()))
+                        .filter(job -> history.hadCompleted(job, number))
+                        .collect(Collectors.toSet()));
     }
 }

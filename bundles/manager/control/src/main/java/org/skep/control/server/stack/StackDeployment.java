@@ -59,6 +59,7 @@ public final class StackDeployment {
     private final StackMembers members;
     private final Transaction tx;
     private final ServiceWriter serviceWriter;
+    private final RollbackWriter rollbackWriter;
     private final Requester by;
     private final List<StackChange> changes = new ArrayList<>();
     /** Deferred updates that give new secret and config versions to the services that are not written. */
@@ -82,6 +83,13 @@ public final class StackDeployment {
     }
 
     public StackDeployment(String stack, Transaction tx, ServiceWriter serviceWriter, Requester by) {
+        this(stack, tx, serviceWriter, by, Set.of());
+    }
+
+    /** @param completedJobs the jobs that a rollback does not repeat */
+    StackDeployment(
+            String stack, Transaction tx, ServiceWriter serviceWriter, Requester by, Set<String> completedJobs) {
+        this.rollbackWriter = new RollbackWriter(tx, completedJobs);
         this.members = new StackMembers(stack, tx);
         this.tx = tx;
         this.serviceWriter = serviceWriter;
@@ -277,14 +285,17 @@ public final class StackDeployment {
     void deployServices(List<ServiceSpec> specs, Mode mode) {
         boolean rollback = mode == Mode.ROLLBACK;
         Map<String, WrittenService> written = new LinkedHashMap<>();
+        Set<String> staying = specs.stream()
+                .filter(spec -> rollback && rollbackWriter.mustStay(spec))
+                .map(spec -> spec.getAnnotations().getName())
+                .collect(Collectors.toSet());
         for (ServiceSpec spec : specs) {
             String name = spec.getAnnotations().getName();
-            if (!rollback
-                    || tx.services()
-                            .named(name)
-                            .filter(service -> new RollbackWriter(tx).mustStay(service, spec))
-                            .isEmpty()) {
-                written.put(name, StackErrors.withObjectName(name, () -> write(spec, mode)));
+            if (!staying.contains(name)) {
+                written.put(
+                        name,
+                        StackErrors.withObjectName(
+                                name, () -> write(rollbackWriter.withoutRemoved(spec, staying), mode)));
             } else {
                 noteSkippedJob(name);
             }
@@ -295,11 +306,14 @@ public final class StackDeployment {
             return service;
         }));
         if (rollback) {
-            written.values().forEach(service -> service.existing()
-                    .filter(existing -> existing.getId().equals(service.id()))
-                    .filter(new RollbackWriter(tx)::skipCompletedWork)
-                    .map(Names::of)
-                    .ifPresent(this::noteSkippedJob));
+            written.forEach((name, service) -> {
+                Service before = service.existing()
+                        .filter(existing -> existing.getId().equals(service.id()))
+                        .orElse(Service.newBuilder().setId(service.id()).build());
+                if (rollbackWriter.skipCompletedWork(before)) {
+                    noteSkippedJob(name);
+                }
+            });
         }
         written.values().forEach(service -> updateHold(service, rollback));
     }
@@ -308,7 +322,8 @@ public final class StackDeployment {
         changes.replaceAll(change -> change.getName().equals(name)
                 ? change.toBuilder().clearRestarts().build()
                 : change);
-        addChange(StackObjects.Key.service(name).note("does not run again, because it has completed before"));
+        addChange(StackObjects.Key.service(name)
+                .note("does not run again, because it has completed before; a run in progress stops"));
     }
 
     /** Call this after all services are written, because a dependency may follow its dependents in the stack. */

@@ -290,8 +290,8 @@ public final class StackOperations implements ControlMethods {
             firstChange.accept(tx);
             ReleaseWriter release =
                     new ReleaseWriter(stack, tx, serviceWriter.clock().instant());
-            List<StackChange> changes =
-                    new StackDeployment(stack, tx, serviceWriter, by).apply(prepared, spec, removed, Mode.ROLLBACK);
+            List<StackChange> changes = new StackDeployment(stack, tx, serviceWriter, by, plan.completedJobs())
+                    .apply(prepared, spec, removed, Mode.ROLLBACK);
             release.rollBack(revision(plan.files(), by, plan.commit()).setRollbackTo(plan.revision()), changes);
             return Stream.of(changes, plan.notes(), restorable.warnings())
                     .flatMap(List::stream)

@@ -31,6 +31,7 @@ import org.skep.protocol.placement.Outdated;
 import org.skep.protocol.placement.PublishedPorts;
 import org.skep.protocol.revision.Requester;
 import org.skep.protocol.revision.Revision;
+import org.skep.protocol.revision.StackRelease;
 import org.skep.protocol.stack.StackChange;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.store.Revisions;
@@ -105,7 +106,8 @@ record StackRestoreWriter(StackMembers saved) {
                     .toList();
             if (!saved.isWholeSwarm()
                     || own.stream().anyMatch(change -> change.getAction() != StackChange.Action.NONE)) {
-                new StackRestoreWriter(new StackMembers(stack, saved.view())).record(release, by, own);
+                new StackRestoreWriter(new StackMembers(stack, saved.view()))
+                        .record(release, by, own, !saved.isWholeSwarm());
             }
         });
         return changes;
@@ -135,7 +137,7 @@ record StackRestoreWriter(StackMembers saved) {
     }
 
     /** As after any other rollback, a Git repository must not deploy its newest commit again. */
-    private void record(ReleaseWriter release, Requester by, List<StackChange> changes) {
+    private void record(ReleaseWriter release, Requester by, List<StackChange> changes, boolean withData) {
         restoredRevision()
                 .ifPresent(revision -> release.restore(
                         StackOperations.revision(
@@ -144,6 +146,9 @@ record StackRestoreWriter(StackMembers saved) {
                                                 .build(),
                                         by,
                                         revision.getRelease().getCommit())
+                                .mergeRelease(StackRelease.newBuilder()
+                                        .setRestoredData(withData)
+                                        .build())
                                 .setRollbackTo(revision.getNumber()),
                         changes));
     }
