@@ -180,6 +180,17 @@ class RollbackTest {
         assertThat(images("web")).isEmpty();
     }
 
+    @Test
+    void revisionOfRollbackHasWhatTheRollbackRestored() {
+        deploy("", "web: {image: 'app:good1'}");
+        run("service update --no-resolve-image --image app:good2 app_web");
+        deploy("", "web: {image: 'app:good3'}");
+        run("stack rollback app");
+        deploy("", "web: {image: 'app:good4'}");
+        run("stack rollback --to 3 app");
+        assertThat(images("web")).containsExactly("app:good2");
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

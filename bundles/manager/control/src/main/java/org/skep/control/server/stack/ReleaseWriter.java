@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.control.server.FeatureLevelCheck;
+import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.service.RollbackTarget;
 import org.skep.control.server.service.RollbackWriter;
 import org.skep.control.server.stack.ReleaseUndo.LaterUpdates;
@@ -103,6 +104,12 @@ final class ReleaseWriter {
 
     /** Records the return to an earlier state, which rejects an unsuccessful release. */
     void restore(Revision.Builder revision, List<StackChange> changes) {
+        // The restored services can differ from the target's files, which lack the updates from other clients.
+        revision.getStackBuilder().getServicesBuilderList().forEach(file -> tx.services()
+                .named(file.getAnnotations().getName())
+                .map(service -> ContentKind.withoutVersionIds(StackObjects.withNetworkNames(service.getSpec(), tx)))
+                .filter(restored -> StackObjects.settingsDiffer(file.build(), restored))
+                .ifPresent(restored -> file.clear().mergeFrom(restored)));
         excludeUnsuccessful();
         if (replacesUnsuccessful) {
             changes.stream()
