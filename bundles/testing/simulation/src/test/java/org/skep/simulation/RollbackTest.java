@@ -191,6 +191,15 @@ class RollbackTest {
         assertThat(images("web")).containsExactly("app:good2");
     }
 
+    @Test
+    void rollbackRemovesNoServiceThatALaterImageMayNeed() {
+        deploy("", "web: {image: 'app:good1'}");
+        deploy("", "web: {image: 'app:good1'}, cache: {image: cache}");
+        run("service update --no-resolve-image --image app:good3 app_web");
+        assertThat(world.run("stack rollback app").output()).contains("app_cache", "--force");
+        assertThat(images("cache")).hasSize(1);
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

@@ -17,9 +17,11 @@ import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.control.server.service.SpecMerge;
 import org.skep.control.server.stack.StackObjects.Key;
+import org.skep.protocol.ImageName;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Times;
+import org.skep.protocol.UpdateStatus;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.revision.ReleaseRecord;
 import org.skep.protocol.revision.Revision;
@@ -49,6 +51,9 @@ final class ReleaseUndo {
     /** Whether the files of two revisions take the place of the record. */
     private final boolean fromFiles;
 
+    /** Another client's deploy leaves no trace on unchanged services, but its image may need the added services. */
+    private final boolean hasLaterImage;
+
     /** @param number the revision that a user has named; 0 for the previous revision */
     ReleaseUndo(View view, ReleaseHistory history, long number) {
         this.view = view;
@@ -57,6 +62,15 @@ final class ReleaseUndo {
         ReleaseRecord record = fromFiles
                 ? compareFiles(view, history, number)
                 : history.newest().getRecord();
+        this.hasLaterImage = history.newest().getStack().getServicesList().stream()
+                .anyMatch(released -> view.services()
+                        .named(released.getAnnotations().getName())
+                        .filter(service -> service.getUpdateStatus().getState() == UpdateStatus.UpdateState.COMPLETED
+                                && Times.instant(service.getUpdateStatus().getStartedAt())
+                                        .isAfter(Times.instant(
+                                                history.newest().getMeta().getCreatedAt())))
+                        .filter(service -> !imageOf(service.getSpec()).equals(imageOf(released)))
+                        .isPresent());
         this.before = StackObjects.of(record.getBefore());
         this.after = StackObjects.of(record.getAfter());
         this.replaced = StackObjects.of(record.getReplaced());
@@ -201,7 +215,8 @@ final class ReleaseUndo {
                         ? SpecMerge.carry(oldTasks, released, current)
                         : current;
         if (!(before.get(key) instanceof ServiceSpec old)) {
-            if (!StackObjects.settingsDiffer(released, changed) || mayOverwrite(key, later, plan)) {
+            if (!StackObjects.settingsDiffer(released, changed) && !(hasLaterImage && later == LaterUpdates.REFUSE)
+                    || mayOverwrite(key, later, plan)) {
                 plan.removed().add(key);
             }
             return;
@@ -225,12 +240,18 @@ final class ReleaseUndo {
         plan.written().put(key, withLaterContent(merged, released, current));
     }
 
+    private static String imageOf(ServiceSpec spec) {
+        return ImageName.tagged(spec.getTask().getContainer().getImage());
+    }
+
     private boolean mayOverwrite(Key key, LaterUpdates later, Plan plan) {
         if (later == LaterUpdates.REFUSE) {
             throw SkepException.state(
                     "LATER_CHANGE",
-                    "the rollback would undo a later update of service " + key.name(),
-                    "use \"service rollback " + key.name() + "\" to undo only that update, or add --force or --to");
+                    before.containsKey(key)
+                            ? "the rollback would undo a later update of service " + key.name()
+                            : "the rollback would remove service " + key.name() + ", which a later update may need",
+                    "use \"service rollback\" to undo only that update, or add --force or --to");
         }
         plan.notes()
                 .add(key.note(
