@@ -200,6 +200,12 @@ class RollbackTest {
         assertThat(images("cache")).hasSize(1);
     }
 
+    @Test
+    void rollbackExplainsStackWithoutHistory() {
+        run("service create --no-resolve-image --name app_web -l com.docker.stack.namespace=app web");
+        assertThat(world.run("stack rollback app").output()).contains("has no history", "service rollback");
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

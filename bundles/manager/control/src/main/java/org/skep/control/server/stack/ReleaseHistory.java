@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.service.SpecMerge;
 import org.skep.control.support.ControlErrors;
@@ -27,7 +28,13 @@ record ReleaseHistory(String stack, List<Revision> newestFirst) {
     }
 
     static ReleaseHistory of(View view, String stack) {
-        return find(view, stack).orElseThrow(() -> ControlErrors.notFound("stack", stack));
+        return find(view, stack)
+                .orElseThrow(() -> new StackMembers(stack, view).services().isEmpty()
+                        ? ControlErrors.notFound("stack", stack)
+                        : SkepException.user(
+                                ErrorCodes.NOT_FOUND,
+                                "stack " + stack + " has no history, because another client has deployed it",
+                                "use \"service history\" and \"service rollback\""));
     }
 
     Revision newest() {
