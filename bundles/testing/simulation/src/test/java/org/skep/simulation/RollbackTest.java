@@ -206,6 +206,16 @@ class RollbackTest {
         assertThat(world.run("stack rollback app").output()).contains("has no history", "service rollback");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"pause", "rollback"})
+    void failedLaterUpdateFailsNoRelease(String action) {
+        String file = "web: {image: 'app:TAG', x-skep: {update: {canary: 1}}}, api: {image: 'app:TAG'}";
+        deploy("", file.replace("TAG", "good1"));
+        deploy("--rollback-on-failure", file.replace("TAG", "good2"));
+        run("service update -d --no-resolve-image --image app:crash --update-failure-action " + action + " app_api");
+        assertThat(images("web")).contains("app:good2");
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.server.service.RollbackTarget;
 import org.skep.control.server.service.SpecMerge;
 import org.skep.control.support.ControlErrors;
 import org.skep.protocol.ServiceSpec;
@@ -96,6 +97,7 @@ record ReleaseHistory(String stack, List<Revision> newestFirst) {
             String name = released.getAnnotations().getName();
             return view.services()
                     .named(name)
+                    .filter(service -> !RollbackTarget.isPending(view, service))
                     .map(service -> StackObjects.withNetworkNames(service.getSpec(), view))
                     .filter(current -> StackObjects.settingsDiffer(
                             current,

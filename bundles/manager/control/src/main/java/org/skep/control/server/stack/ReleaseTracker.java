@@ -12,8 +12,10 @@ import org.skep.control.status.Goal;
 import org.skep.control.status.ServiceState;
 import org.skep.control.status.SlotStatus;
 import org.skep.protocol.Service;
+import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
+import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
@@ -30,6 +32,7 @@ final class ReleaseTracker {
     Optional<Verdict> evaluate(Revision revision, View view, Instant now) {
         List<ServiceState> services = revision.getRelease().getChangedServicesList().stream()
                 .flatMap(name -> view.services().named(name).stream())
+                .filter(service -> !hasLaterUpdate(service, revision, view))
                 .map(service -> stateOf(service, view, now))
                 .toList();
         for (ServiceState service : services) {
@@ -39,7 +42,12 @@ final class ReleaseTracker {
                 return failed(service.name() + ": " + message);
             }
         }
-        observed.stream().filter(name -> view.services().named(name).isEmpty()).forEach(tracker::forget);
+        observed.stream()
+                .filter(name -> view.services()
+                        .named(name)
+                        .filter(service -> !hasLaterUpdate(service, revision, view))
+                        .isEmpty())
+                .forEach(tracker::forget);
         services.forEach(service -> observed.add(service.name()));
         observed.addAll(tracker.missingDependencies());
         Set<String> members = services.stream().map(ServiceState::name).collect(Collectors.toSet());
@@ -64,6 +72,17 @@ final class ReleaseTracker {
                                 : StackRelease.Result.SUCCEEDED,
                         ""))
                 : Optional.empty();
+    }
+
+    /** Whether the release's update has completed, so that the service's status belongs to another update. */
+    private static boolean hasLaterUpdate(Service service, Revision release, View view) {
+        ServiceSpec stable = SpecsInUse.stable(service).getSpec();
+        return (!stable.equals(service.getSpec())
+                        || SpecsInUse.isRollback(service.getUpdateStatus().getState()))
+                && release.getRecord()
+                        .getAfter()
+                        .getServicesList()
+                        .contains(StackObjects.withNetworkNames(stable, view));
     }
 
     /** Whether no task has failed, and a task waits for an operation on its volume, a drain or a reboot. */

@@ -102,6 +102,9 @@ class ReleaseReconcilerTest {
     private void setUpdate(String name, UpdateState state, String message) {
         Service.Builder changed = service(name).toBuilder();
         changed.getUpdateStatusBuilder().setState(state).setMessage(message);
+        if (state == UpdateState.ROLLBACK_STARTED) {
+            changed.setSpec(changed.getPreviousSpec());
+        }
         manager.store.write(tx -> tx.update(changed.build()));
         pass(2);
     }
