@@ -18,6 +18,9 @@ export function rollbackButton(noun, name, number) {
   });
 }
 
+/** A shell command in a change can have semicolons too. */
+const OBJECT_SEPARATOR = /; (?=[\w.-]+: |[a-z]+-(?:add|rm) )/;
+
 const parseRows = out => out.split('\n').filter(Boolean).map(line => JSON.parse(line));
 const parseTime = text => Date.parse(text.replace(/^(\S+) (\S+) ([+-]\d{4}).*/, '$1T$2$3')) || Date.parse(text);
 
@@ -32,6 +35,6 @@ export const revisionList = (noun, name, version) =>
         h('div', null,
           Result && h('p', null, Result),
           h('p', { class: 'muted' }, relativeTime(parseTime(CreatedAt)), By && ` by ${By.replace(/ from \S+$/, '')}`, Commit && `, commit ${Commit.slice(0, 7)}`, number === newest && ', current'),
-          h('ul', { class: 'changes' }, Change.split(noun === 'stack' ? '; ' : ', ').map(text => h('li', null, h('code', null, text))))),
+          h('ul', { class: 'changes' }, Change.split(noun === 'stack' ? OBJECT_SEPARATOR : ', ').map(text => h('li', null, h('code', null, text))))),
         number !== newest && rollbackButton(noun, name, number))));
   }, out => parseRows(out).some(row => row.Result === 'In progress'));
