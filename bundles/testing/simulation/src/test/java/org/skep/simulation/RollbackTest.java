@@ -46,7 +46,7 @@ class RollbackTest {
         world.hosts.get(1).powerOff(/* orderly= */ false);
         world.time.advance(60);
         assertThat(deploy("--rollback-on-failure", file.formatted("good2")).output())
-                .contains("did not converge");
+                .contains("did not converge", "The release continues");
         new Faults(world).endAll();
         world.time.advance(60);
         assertThat(images("web")).containsExactly("app:good2");

@@ -64,6 +64,10 @@ record ReleaseWaiter(Control control, InstantSource clock, Session session, Stri
             case ABORTED, SUPERSEDED -> throw notConverged("another deploy or a rollback replaced revision " + number);
             default -> {
                 if (failure.isPresent()) {
+                    if (release.getResult() == StackRelease.Result.IN_PROGRESS) {
+                        session.err()
+                                .println("The release continues. To abort it, use \"stack rollback " + stack + "\".");
+                    }
                     throw failure.get();
                 }
             }
