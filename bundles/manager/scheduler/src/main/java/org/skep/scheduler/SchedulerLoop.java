@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -42,6 +43,9 @@ final class SchedulerLoop implements Reconciler {
     private final Store store;
     private final StrategyRegistry strategies;
     private final Map<String, Task> stoppedBeforeAssignment = new LinkedHashMap<>();
+    /** The node of each task that has freed its room since the last pass, by the task's ID. */
+    private final Map<String, String> freedBy = new HashMap<>();
+
     private final Set<String> nodesWithFreedCapacity = new LinkedHashSet<>();
     /** The tasks that an operation on a volume has stopped. The index counts them until their replacements may start. */
     private final Map<String, Task> heldTasks = new LinkedHashMap<>();
@@ -160,6 +164,7 @@ final class SchedulerLoop implements Reconciler {
         }
         if (before != null && freesCapacity(before, after)) {
             nodesWithFreedCapacity.add(before.getNodeId());
+            freedBy.put(before.getId(), before.getNodeId());
         }
         if (before == null || after == null || !hasSameState(before, after)) {
             pendingTasks.retryDependents();
@@ -218,6 +223,13 @@ final class SchedulerLoop implements Reconciler {
             if (!group.blocked()) {
                 startOrder.obstacle(group.first()).ifPresent(reason -> pendingTasks.blockOnDependencies(group, reason));
             }
+            if (!group.blocked() && group.hasReplacements()) {
+                takeFreedRoom(group, view, placer, decisions);
+            }
+        }
+        freedBy.clear();
+        groups.removeIf(PendingGroup::isEmpty);
+        for (PendingGroup group : groups) {
             if (group.waitingForDependencies()) {
                 group.takeTasksToUpdate().forEach(task -> decisions.recordDependencyWait(task, group.reason()));
             } else {
@@ -258,6 +270,19 @@ final class SchedulerLoop implements Reconciler {
                 || group.requirementsMatch(requirements ->
                         nodesWithFreedCapacity.stream().anyMatch(node -> placer.canTake(node, requirements))));
         nodesWithFreedCapacity.clear();
+    }
+
+    /** Assigns each task that has waited for the room of its old task. Only the rules for data place tasks with volumes. */
+    private void takeFreedRoom(PendingGroup group, View view, TaskPlacer placer, SchedulingDecisions decisions) {
+        for (Task task : group.all()) {
+            String nodeId = freedBy.get(task.getStatus().getWaitsFor());
+            if (nodeId != null
+                    && VolumeUse.mounts(task.getSpec()).isEmpty()
+                    && placer.canTake(nodeId, group.requirements(view))) {
+                index.put(decisions.assign(task, index.get(nodeId).orElseThrow()));
+                pendingTasks.remove(task.getId());
+            }
+        }
     }
 
     private void place(PendingGroup group, View view, TaskPlacer placer, SchedulingDecisions decisions) {

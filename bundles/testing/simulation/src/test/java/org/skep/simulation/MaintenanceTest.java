@@ -519,6 +519,20 @@ class MaintenanceTest {
         assertThat(hostsOf("db")).hasSize(1).doesNotContain("host1");
     }
 
+    @Test
+    void simultaneousUpdatesKeepTheirOwnRoom() {
+        world.run(Clients.ADMIN, "secret create key -", "old");
+        String flags = "--secret key --publish mode=host,target=80,published=80 --update-parallelism 2 ";
+        run("service create --no-resolve-image --name a --replicas 2 --generic-resource gpu=1 " + flags + "a");
+        run("service create -d --no-resolve-image --name b --replicas 3 " + flags + "b");
+        for (int version = 0; version < 5; version++) {
+            world.time.advance(30);
+            assertThat(hostsOf("a")).containsExactly("host1", "host3");
+            assertThat(hostsOf("b")).containsExactly("host2");
+            world.run(Clients.ADMIN, "secret update -d key -", "version " + version);
+        }
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);
