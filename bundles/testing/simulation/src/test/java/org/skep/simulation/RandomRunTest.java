@@ -14,6 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.protocol.control.MoveVolumeRequest;
 import org.skep.protocol.leader.Leader;
 
@@ -64,6 +66,12 @@ class RandomRunTest {
                                     .anyMatch(used ->
                                             (used + ".").startsWith(feature + ".") || feature.startsWith(used + ".")));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2506})
+    void rareCombinationKeepsServicesWorking(long seed) throws IOException {
+        assertThat(RandomRun.SEEDS.run(seed).violations()).isEmpty();
     }
 
     @Test

@@ -47,6 +47,13 @@ public final class DrainPlan {
         state.update(drained.build());
         check = new ReplacementCheck(state);
         rules = new DrainRules(state);
+        // A failing task has no room between its attempts, but may take the room at any time.
+        lacksRoom = view.services().all().stream()
+                .filter(service -> ReplacementCheck.competesForRoom(service.getSpec()))
+                .flatMap(service -> view.tasks().ofService(service.getId()).stream())
+                .anyMatch(task -> VolumeUse.isActive(task)
+                        && !VolumeUse.isLive(task)
+                        && task.getCrashLoop().getFailures() > 0);
         unvisited = view.tasks().onNode(nodeId).stream()
                 .filter(ReplacementCheck::stays)
                 .collect(Collectors.groupingBy(Task::getServiceId));
