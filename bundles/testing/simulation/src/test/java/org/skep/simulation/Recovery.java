@@ -53,7 +53,10 @@ record Recovery(World world) {
     private void followAdvice(Service service) {
         advice(service).findFirst().ifPresent(command -> {
             world.require(
-                    !command.matches("volume (restore|snapshots).*|.*--start-empty"),
+                    world.hosts.stream()
+                                    .flatMap(host -> host.volumes.read(Names.of(service)).stream())
+                                    .allMatch(data -> data.writes().isEmpty())
+                            || !command.matches("volume (restore|snapshots).*|.*--start-empty"),
                     "the first advice keeps existing data",
                     command);
             boolean accepted = world.hosts.stream()
