@@ -26,6 +26,8 @@ final class PendingGroup {
      */
     private final Set<String> replacements = new HashSet<>();
 
+    private final Set<String> drained = new HashSet<>();
+
     private TaskRequirements requirements;
     private String reason = "";
     private boolean blocked;
@@ -63,6 +65,9 @@ final class PendingGroup {
         if (added || needStatusUpdate.containsKey(task.getId())) {
             needStatusUpdate.put(task.getId(), task);
         }
+        if (!task.getDrainedNodeId().isEmpty()) {
+            drained.add(task.getId());
+        }
         return added;
     }
 
@@ -70,6 +75,7 @@ final class PendingGroup {
         tasks.remove(taskId);
         needStatusUpdate.remove(taskId);
         replacements.remove(taskId);
+        drained.remove(taskId);
     }
 
     /** Returns the task that has waited longest, or null. */
@@ -127,6 +133,11 @@ final class PendingGroup {
     /** Returns the task that the pending task replaces, if the replaced task is the only obstacle to scheduling. */
     Optional<Task> findBlockingTask(Task task, ReplacedTasks replaced) {
         return Optional.ofNullable(requirements).flatMap(known -> replaced.findBlocking(task, known));
+    }
+
+    /** Whether a task replaces a task that a drain has stopped. */
+    boolean hasDrainedTasks() {
+        return !drained.isEmpty();
     }
 
     boolean hasReplacements() {

@@ -218,7 +218,8 @@ final class SchedulerLoop implements Reconciler {
                         .get(group.groupKey().key().id())
                         .filter(service -> SpecsInUse.isUpdating(service) || released.contains(service.getId()))
                         .isEmpty())
-                .thenComparing(group -> !group.hasReplacements()));
+                .thenComparing(group -> !group.hasReplacements())
+                .thenComparing(group -> !group.groupKey().isPinned() && !group.hasDrainedTasks()));
         for (PendingGroup group : groups) {
             if (!group.blocked()) {
                 startOrder.obstacle(group.first()).ifPresent(reason -> pendingTasks.blockOnDependencies(group, reason));

@@ -533,6 +533,17 @@ class MaintenanceTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--replicas 1", VOLUME})
+    void taskGetsItsRoomBackAfterReboot(String flags) {
+        String large = "--constraint node.hostname==host1 --reserve-cpu 3 ";
+        createOnFirstHost("db", large + flags);
+        run("service create -d --no-resolve-image --name other " + large + "other");
+        world.time.advance(10);
+        run("node reboot -f --timeout 1m host1");
+        assertThat(hostsOf("db")).containsExactly("host1");
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);
