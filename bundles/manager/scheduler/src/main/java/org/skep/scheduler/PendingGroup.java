@@ -2,6 +2,7 @@ package org.skep.scheduler;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.skep.protocol.Task;
 import org.skep.store.View;
 import org.skep.store.placement.FilterRejections;
 import org.skep.store.placement.TaskRequirements;
+import org.skep.store.volume.DrainRules;
 
 /** The pending tasks of one group, and the reason why they cannot be scheduled. */
 final class PendingGroup {
@@ -26,7 +28,8 @@ final class PendingGroup {
      */
     private final Set<String> replacements = new HashSet<>();
 
-    private final Set<String> drained = new HashSet<>();
+    /** By the ID of the task. */
+    private final Map<String, String> drainedNodeIds = new HashMap<>();
 
     private TaskRequirements requirements;
     private String reason = "";
@@ -66,7 +69,7 @@ final class PendingGroup {
             needStatusUpdate.put(task.getId(), task);
         }
         if (!task.getDrainedNodeId().isEmpty()) {
-            drained.add(task.getId());
+            drainedNodeIds.put(task.getId(), task.getDrainedNodeId());
         }
         return added;
     }
@@ -75,7 +78,7 @@ final class PendingGroup {
         tasks.remove(taskId);
         needStatusUpdate.remove(taskId);
         replacements.remove(taskId);
-        drained.remove(taskId);
+        drainedNodeIds.remove(taskId);
     }
 
     /** Returns the task that has waited longest, or null. */
@@ -135,9 +138,9 @@ final class PendingGroup {
         return Optional.ofNullable(requirements).flatMap(known -> replaced.findBlocking(task, known));
     }
 
-    /** Whether a task replaces a task that a drain has stopped. */
-    boolean hasDrainedTasks() {
-        return !drained.isEmpty();
+    /** Whether a drain has taken a task from a node that is no longer drained. */
+    boolean hasReturningTasks(View view) {
+        return !drainedNodeIds.values().stream().allMatch(new DrainRules(view)::isDrained);
     }
 
     boolean hasReplacements() {

@@ -219,7 +219,7 @@ final class SchedulerLoop implements Reconciler {
                         .filter(service -> SpecsInUse.isUpdating(service) || released.contains(service.getId()))
                         .isEmpty())
                 .thenComparing(group -> !group.hasReplacements())
-                .thenComparing(group -> !group.groupKey().isPinned() && !group.hasDrainedTasks()));
+                .thenComparing(group -> !group.groupKey().isPinned() && !group.hasReturningTasks(view)));
         for (PendingGroup group : groups) {
             if (!group.blocked()) {
                 startOrder.obstacle(group.first()).ifPresent(reason -> pendingTasks.blockOnDependencies(group, reason));
