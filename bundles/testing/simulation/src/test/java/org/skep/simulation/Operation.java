@@ -61,7 +61,8 @@ final class Operation {
         checkLosses();
         checkPlan();
         require(
-                global.stream().allMatch(Container::isWorking) || host.working().isEmpty(),
+                global.stream().allMatch(Container::isWorking)
+                        || host.working().stream().allMatch(container -> before.get(container.service()) == 0),
                 "global services stop last",
                 host.working());
     }
