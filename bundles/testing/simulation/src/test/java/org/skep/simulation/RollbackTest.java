@@ -216,6 +216,18 @@ class RollbackTest {
         assertThat(images("web")).contains("app:good2");
     }
 
+    @Test
+    void rollbackNamesTheCommandThatRunsSkippedJob() {
+        deploy("", withMigration("mode: replicated-job", "good1", "good1"));
+        deploy("", withMigration("mode: replicated-job", "crash2", "good2"));
+        String command = "service update --force app_migrate";
+        assertThat(run("stack rollback app")).contains(command);
+        run(command);
+        assertThat(world.log)
+                .filteredOn(line -> line.contains("starts: app_migrate"))
+                .hasSize(2);
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

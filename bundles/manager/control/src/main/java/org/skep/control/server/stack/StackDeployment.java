@@ -323,7 +323,9 @@ public final class StackDeployment {
                 ? change.toBuilder().clearRestarts().build()
                 : change);
         addChange(StackObjects.Key.service(name)
-                .note("does not run again, because it has completed before; a run in progress stops"));
+                .note(
+                        "stops and does not run again, because it has completed before; if its data was replaced since, use \"service update --force "
+                                + name + "\""));
     }
 
     /** Call this after all services are written, because a dependency may follow its dependents in the stack. */
