@@ -212,6 +212,7 @@ class RollbackTest {
         String file = "web: {image: 'app:TAG', x-skep: {update: {canary: 1}}}, api: {image: 'app:TAG'}";
         deploy("", file.replace("TAG", "good1"));
         deploy("--rollback-on-failure", file.replace("TAG", "good2"));
+        run("service update --replicas 2 --env-add A=1 app_api");
         run("service update -d --no-resolve-image --image app:crash --update-failure-action " + action + " app_api");
         assertThat(images("web")).contains("app:good2");
     }

@@ -6,13 +6,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.skep.control.server.service.ServiceSpecUpdater;
 import org.skep.control.status.DeploymentStatus;
 import org.skep.control.status.DeploymentTracker;
 import org.skep.control.status.Goal;
 import org.skep.control.status.ServiceState;
 import org.skep.control.status.SlotStatus;
+import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.TaskState;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.store.SpecsInUse;
@@ -76,13 +79,22 @@ final class ReleaseTracker {
 
     /** Whether the release's update has completed, so that the service's status belongs to another update. */
     private static boolean hasLaterUpdate(Service service, Revision release, View view) {
-        ServiceSpec stable = SpecsInUse.stable(service).getSpec();
-        return (!stable.equals(service.getSpec())
-                        || SpecsInUse.isRollback(service.getUpdateStatus().getState()))
-                && release.getRecord()
-                        .getAfter()
-                        .getServicesList()
-                        .contains(StackObjects.withNetworkNames(stable, view));
+        if (!SpecsInUse.isUnfinished(service)
+                && !SpecsInUse.isRollback(service.getUpdateStatus().getState())) {
+            return false;
+        }
+        ServiceSpec stable =
+                StackObjects.withNetworkNames(SpecsInUse.stable(service).getSpec(), view);
+        StackObjects.Key key = StackObjects.Key.service(Names.of(service));
+        Object released = StackObjects.of(release.getRecord().getAfter()).get(key);
+        if (StackObjects.of(release.getRecord().getReplaced()).get(key) instanceof ServiceSpec old) {
+            return StackObjects.settingsDiffer(stable, old)
+                    || !ServiceSpecUpdater.tasksDiffer(stable, (ServiceSpec) released);
+        }
+        // The release has begun no update, so only a running task shows that its change works.
+        return stable.equals(released)
+                && view.tasks().ofService(service.getId()).stream()
+                        .anyMatch(task -> task.getStatus().getState() == TaskState.RUNNING);
     }
 
     /** Whether no task has failed, and a task waits for an operation on its volume, a drain or a reboot. */
