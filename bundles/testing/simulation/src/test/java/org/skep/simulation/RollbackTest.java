@@ -229,6 +229,18 @@ class RollbackTest {
                 .hasSize(2);
     }
 
+    @Test
+    void serviceRollbackStopsNoTaskForRevisionThatMustWait() {
+        deploy("", withMigration("mode: replicated-job", "good1", "good1"));
+        deploy("", withMigration("mode: replicated-job", "good2", "good2"));
+        world.manager.store.write(tx -> world.services()
+                .forEach(service ->
+                        tx.update(service.toBuilder().clearStartedPrograms().build())));
+        run("service update -d --no-resolve-image --image app:crash app_migrate");
+        assertThat(world.run("service rollback app_web").output()).contains("did not converge");
+        assertThat(images("web")).containsExactly("app:good2");
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

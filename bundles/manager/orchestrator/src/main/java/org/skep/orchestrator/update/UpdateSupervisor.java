@@ -14,6 +14,7 @@ import org.skep.orchestrator.plan.ModeOrchestrator;
 import org.skep.orchestrator.plan.ServicePlan;
 import org.skep.orchestrator.plan.SlotKey;
 import org.skep.orchestrator.plan.TaskStates;
+import org.skep.orchestrator.restart.RestartSupervisor;
 import org.skep.protocol.CheckedUpdates;
 import org.skep.protocol.Node;
 import org.skep.protocol.Service;
@@ -30,6 +31,7 @@ import org.skep.store.SpecsInUse;
 import org.skep.store.StartOrder;
 import org.skep.store.Store;
 import org.skep.store.Transaction;
+import org.skep.store.View;
 import org.skep.store.loop.Loop.Timer;
 import org.skep.store.loop.Timers;
 import org.skep.store.placement.ImagePreparation;
@@ -258,13 +260,17 @@ public final class UpdateSupervisor {
     }
 
     /**
-     * Returns the dependency that new tasks would wait for. A rollback never waits, because the unmet dependency may be
-     * the reason for the rollback.
+     * Returns the dependency that new tasks would wait for. A rollback waits only to keep running tasks,
+     * because the unmet dependency may be the reason for the rollback.
      */
     private Optional<String> unmetDependency(Service service) {
-        return UpdateStates.isRollingBack(service)
-                ? Optional.empty()
-                : new StartOrder(store.view()).obstacleForReplacement(service, service, timers.now());
+        View view = store.view();
+        return new StartOrder(view)
+                .obstacleForReplacement(service, service, timers.now())
+                .filter(any -> !UpdateStates.isRollingBack(service)
+                        || view.tasks().ofService(service.getId()).stream()
+                                .anyMatch(task -> TaskStates.isRunning(task)
+                                        && !RestartSupervisor.isRunningAndUpToDate(task, service, view)));
     }
 
     private void recordDependencyWait(Service service, Optional<String> unmetDependency) throws InterruptedException {
