@@ -106,10 +106,12 @@ public final class SpecsInUse {
         ServiceSpec spec = service.getSpec();
         Collection<Task> tasks = view.tasks().ofService(service.getId());
         if (!service.hasJobStatus()) {
-            return tasks.stream()
-                            .filter(task -> task.getDesiredState() == TaskState.RUNNING)
-                            .count()
-                    >= (spec.hasGlobal() ? 1 : spec.getReplicated().getReplicas());
+            return tasks.stream().noneMatch(task -> task.getDesiredStateValue() <= TaskState.RUNNING_VALUE)
+                            && new StartOrder(view).hasCompleted(service)
+                    || tasks.stream()
+                                    .filter(task -> task.getDesiredState() == TaskState.RUNNING)
+                                    .count()
+                            >= (spec.hasGlobal() ? 1 : spec.getReplicated().getReplicas());
         }
         List<Task> execution = tasks.stream()
                 .filter(task -> task.getDesiredStateValue() <= TaskState.COMPLETE_VALUE

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
+import org.skep.store.SpecsInUse;
 
 /** Fixed examples of the rules of rollbacks. */
 class RollbackTest {
@@ -239,6 +240,12 @@ class RollbackTest {
         run("service update -d --no-resolve-image --image app:crash app_migrate");
         assertThat(world.run("service rollback app_web").output()).contains("did not converge");
         assertThat(images("web")).containsExactly("app:good2");
+    }
+
+    @Test
+    void releaseWithCompletedServiceServes() {
+        deploy("", withMigration("restart_policy: {condition: none}", "good1", "good1"));
+        assertThat(world.services()).allMatch(service -> SpecsInUse.hasAllTasks(world.view(), service));
     }
 
     private Clients.Result deploy(String flags, String services) {
