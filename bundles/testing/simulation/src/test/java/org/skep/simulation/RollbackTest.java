@@ -248,6 +248,17 @@ class RollbackTest {
         assertThat(world.services()).allMatch(service -> SpecsInUse.hasAllTasks(world.view(), service));
     }
 
+    @Test
+    void revisionOfRollbackHasServiceThatAnotherClientAdded() {
+        deploy("", "web: {image: 'app:good1'}");
+        run("service create --no-resolve-image --name app_api -l com.docker.stack.namespace=app app:good2");
+        deploy("", "web: {image: 'app:good3'}, api: {image: 'app:good3'}");
+        run("stack rollback app");
+        deploy("--prune", "web: {image: 'app:good4'}");
+        run("stack rollback --to 3 app");
+        assertThat(images("api")).containsExactly("app:good2");
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

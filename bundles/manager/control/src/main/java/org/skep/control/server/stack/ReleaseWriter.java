@@ -12,7 +12,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.skep.control.server.FeatureLevelCheck;
-import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.service.RollbackTarget;
 import org.skep.control.server.service.RollbackWriter;
 import org.skep.control.server.stack.ReleaseUndo.LaterUpdates;
@@ -104,12 +103,7 @@ final class ReleaseWriter {
 
     /** Records the return to an earlier state, which rejects an unsuccessful release. */
     void restore(Revision.Builder revision, List<StackChange> changes) {
-        // The restored services can differ from the target's files, which lack the updates from other clients.
-        revision.getStackBuilder().getServicesBuilderList().forEach(file -> tx.services()
-                .named(file.getAnnotations().getName())
-                .map(service -> ContentKind.withoutVersionIds(StackObjects.withNetworkNames(service.getSpec(), tx)))
-                .filter(restored -> StackObjects.settingsDiffer(file.build(), restored))
-                .ifPresent(restored -> file.clear().mergeFrom(restored)));
+        revision.setStack(new StackRevisionBuilder(members).afterRollback(revision.getStack()));
         excludeUnsuccessful();
         if (replacesUnsuccessful) {
             changes.stream()

@@ -20,11 +20,22 @@ import org.skep.protocol.revision.Revision;
 import org.skep.protocol.stack.StackSpec;
 import org.skep.store.Revisions;
 
-/**
- * Builds the revision of a partial deploy, which names only some of the stack's services and leaves the others
- * unchanged.
- */
+/** Builds the revision of a partial deploy or a rollback, which leaves some of the stack's services unchanged. */
 public record StackRevisionBuilder(StackMembers members) {
+
+    /** Corrects the files of a rollback's target, which lack the services and updates from other clients. */
+    StackSpec afterRollback(StackSpec target) {
+        StackSpec.Builder files =
+                target.toBuilder().clearServices().addAllServices(build(target).getServicesList());
+        files.getServicesBuilderList().forEach(file -> members.view()
+                .services()
+                .named(file.getAnnotations().getName())
+                .map(service ->
+                        ContentKind.withoutVersionIds(StackObjects.withNetworkNames(service.getSpec(), members.view())))
+                .filter(restored -> StackObjects.settingsDiffer(file.build(), restored))
+                .ifPresent(restored -> file.clear().mergeFrom(restored)));
+        return files.build();
+    }
 
     /**
      * Adds the unchanged objects of the previous revision, so that a rollback to the new revision does not remove them.
