@@ -128,7 +128,7 @@ public record TaskEndpoints(Control control, ReadHandlers reads, JsonCache<Task>
                 control.services().list().stream().collect(Collectors.toMap(Service::getId, service -> service));
         Map<String, Node> nodes = control.nodes().list().stream().collect(Collectors.toMap(Node::getId, node -> node));
         return task -> services.containsKey(task.getServiceId())
-                && !CheckedUpdates.isCanary(task, services.get(task.getServiceId()))
+                && !CheckedUpdates.isUnpromoted(services.get(task.getServiceId()))
                 && !Outdated.test(task, services.get(task.getServiceId()), id -> Optional.ofNullable(nodes.get(id)));
     }
 }
