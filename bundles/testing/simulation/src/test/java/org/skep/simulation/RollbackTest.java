@@ -9,8 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.protocol.revision.StackRelease;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
+import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
 
 /** Fixed examples of the rules of rollbacks. */
@@ -259,6 +261,17 @@ class RollbackTest {
         assertThat(images("api")).containsExactly("app:good2");
     }
 
+    @Test
+    void rollbackToRevisionRunsJobThatHadFailedInThatRevision() {
+        String failed = withMigration("mode: replicated-job", "crash1", "good1");
+        deploy("", failed);
+        deploy("", failed + ", api: {image: api}");
+        assertThat(newestResult()).isEqualTo(StackRelease.Result.SUCCEEDED);
+        deploy("", withMigration("mode: replicated-job", "crash3", "good3"));
+        assertThat(world.run("stack rollback --to 2 app").output()).contains("did not converge");
+        assertThat(images("web")).isEmpty();
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,
@@ -273,6 +286,13 @@ class RollbackTest {
         assertThat(result.succeeded()).as(result.output()).isTrue();
         world.time.advance(30);
         return result.output();
+    }
+
+    private StackRelease.Result newestResult() {
+        return Revisions.of(world.view(), Revisions.ofStack("app"))
+                .get(0)
+                .getRelease()
+                .getResult();
     }
 
     private List<String> images(String service) {

@@ -77,12 +77,15 @@ record ReleaseHistory(String stack, List<Revision> newestFirst) {
     /** Whether an awaited job had completed in the target, and the data still has the job's work. */
     boolean hadCompleted(String job, long number) {
         Revision target = target(number);
-        return newestFirst.stream()
-                        .noneMatch(later -> later.getNumber() > target.getNumber()
-                                && later.getRelease().getRestoredData())
-                && (number == 0
-                        ? !newest().getRecord().getUnfinishedJobsList().contains(job)
-                        : target.getRelease().getResult() == Result.SUCCEEDED);
+        List<Revision> later = newestFirst.subList(0, newestFirst.indexOf(target));
+        if (later.isEmpty()
+                || later.stream().anyMatch(revision -> revision.getRelease().getRestoredData())) {
+            return false;
+        }
+        // After an unsuccessful release, the job that was serving may be older than the job in the target's files.
+        boolean succeeded = target.getRelease().getResult() == Result.SUCCEEDED;
+        Revision next = number == 0 ? newest() : later.get(later.size() - 1);
+        return (number == 0 || succeeded) && next.getRelease().getAwaitedJobsOrDefault(job, succeeded);
     }
 
     boolean isNewestServing(View view) {

@@ -42,7 +42,7 @@ final class ReleaseWriter {
     private final Optional<Revision> last;
     private final boolean replacesUnsuccessful;
     private final List<Service> servicesBefore;
-    private final List<String> unfinishedJobs;
+    private final Map<String, Boolean> awaitedJobs;
 
     /** The revision and the objects that a rollback of the new release restores. */
     private final long servingRevision;
@@ -71,15 +71,16 @@ final class ReleaseWriter {
         undo = earlier.filter(any -> replacesUnsuccessful && hasServices)
                 .map(any -> new ReleaseUndo(tx, history.orElseThrow(), 0).plan(LaterUpdates.KEEP));
         serving = undo.map(plan -> new ServingState(members, plan).objects()).orElse(existing);
-        unfinishedJobs = RollbackWriter.awaitedBy(StackObjects.toSpec(serving).getServicesList().stream())
-                .filter(job -> Objects.equals(serving.get(Key.service(job)), existing.get(Key.service(job)))
-                        ? tx.services()
-                                .named(job)
-                                .filter(service ->
-                                        ProgramHistory.isSkipped(service) || new StartOrder(tx).hasCompleted(service))
-                                .isEmpty()
-                        : !history.orElseThrow().hadCompleted(job, 0))
-                .toList();
+        awaitedJobs = RollbackWriter.awaitedBy(StackObjects.toSpec(serving).getServicesList().stream())
+                .collect(Collectors.toMap(
+                        job -> job,
+                        job -> Objects.equals(serving.get(Key.service(job)), existing.get(Key.service(job)))
+                                ? tx.services()
+                                        .named(job)
+                                        .filter(service -> ProgramHistory.isSkipped(service)
+                                                || new StartOrder(tx).hasCompleted(service))
+                                        .isPresent()
+                                : history.orElseThrow().hadCompleted(job, 0)));
     }
 
     /** Records a deploy. The same files without a change add no revision, but retry a failed release. */
@@ -151,6 +152,8 @@ final class ReleaseWriter {
                 .setStack(revision.getStack())
                 .setBy(revision.getBy())
                 .setRelease(revision.getRelease());
+        retried.getReleaseBuilder()
+                .putAllAwaitedJobs(last.orElseThrow().getRelease().getAwaitedJobsMap());
         ReleaseRecord.Builder record =
                 retried.getRecord().toBuilder().clearCaller().clearUserId();
         start(retried, changes, changed -> record);
@@ -182,6 +185,7 @@ final class ReleaseWriter {
                     StackObjects.toSpec(serving).toBuilder().clearSecrets().clearConfigs();
             Revisions.record(tx, members.stack(), found.build(), Revisions.SWARM, 0);
         }
+        revision.getReleaseBuilder().putAllAwaitedJobs(awaitedJobs);
         start(
                 revision,
                 changes,
@@ -242,7 +246,7 @@ final class ReleaseWriter {
                 replaced.put(key, after.put(key, spec));
             }
         }
-        return ReleaseUndo.compare(serving, after, replaced).addAllUnfinishedJobs(unfinishedJobs);
+        return ReleaseUndo.compare(serving, after, replaced);
     }
 
     static void end(Transaction tx, Revision revision, Result result, String reason, Instant now) {
