@@ -272,6 +272,15 @@ class RollbackTest {
         assertThat(images("web")).isEmpty();
     }
 
+    @Test
+    void anotherImageDoesNotMakeTheFirstReleaseSucceed() {
+        deploy("", "web: {image: 'app:crash1'}");
+        run("service update --no-resolve-image --image app:good2 app_web");
+        assertThat(newestResult()).isEqualTo(StackRelease.Result.FAILED);
+        deploy("--rollback-on-failure", "web: {image: 'app:crash3'}");
+        assertThat(images("web")).containsExactly("app:good2");
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

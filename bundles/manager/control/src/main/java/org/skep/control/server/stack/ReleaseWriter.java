@@ -41,6 +41,7 @@ final class ReleaseWriter {
     private final Instant now;
     private final Optional<Revision> last;
     private final boolean replacesUnsuccessful;
+    private final boolean replacesOverwritten;
     private final List<Service> servicesBefore;
     private final Map<String, Boolean> awaitedJobs;
 
@@ -61,8 +62,9 @@ final class ReleaseWriter {
         servicesBefore = members.services();
         replacesUnsuccessful =
                 history.filter(found -> !found.isNewestServing(tx)).isPresent();
-        Optional<Revision> earlier = history.filter(found -> replacesUnsuccessful
-                        || lastResult() != Result.SUCCEEDED && ReleaseHistory.isOverwritten(found.newest(), tx))
+        replacesOverwritten = lastResult() != Result.SUCCEEDED
+                && last.filter(found -> ReleaseHistory.isOverwritten(found, tx)).isPresent();
+        Optional<Revision> earlier = history.filter(found -> replacesUnsuccessful || replacesOverwritten)
                 .flatMap(ReleaseHistory::previous);
         Map<Key, Message> existing = StackObjects.serving(members);
         boolean hasServices = existing.keySet().stream().anyMatch(Key::isService);
@@ -169,10 +171,12 @@ final class ReleaseWriter {
             if (lastResult() == Result.IN_PROGRESS) {
                 boolean onTrial = hadCanaries || replaced.getStack().getRollbackOnFailure();
                 // A command may return, and the next command begin, before the leader has recorded the success.
-                Result result =
-                        replacesUnsuccessful || replaced.getRollbackTo() != 0 || servingRevision != replaced.getNumber()
-                                ? Result.SUPERSEDED
-                                : Result.SUCCEEDED;
+                Result result = replacesUnsuccessful
+                                || replaced.getRollbackTo() != 0
+                                || replacesOverwritten
+                                || servingRevision == 0
+                        ? Result.SUPERSEDED
+                        : Result.SUCCEEDED;
                 end(tx, replaced, onTrial ? Result.ABORTED : result, "", now);
             } else if (lastResult() == Result.FAILED && hadCanaries) {
                 end(tx, replaced, Result.ABORTED, replaced.getRelease().getReason(), now);
@@ -190,7 +194,7 @@ final class ReleaseWriter {
                 revision,
                 changes,
                 changed -> servingRevision == 0
-                        ? ReleaseRecord.newBuilder()
+                        ? ReleaseRecord.newBuilder().setAfter(compare(changed).getAfter())
                         : compare(changed).setRevision(servingRevision));
         Revisions.record(tx, members.stack(), revision);
     }
