@@ -13,7 +13,7 @@ export const post = (path, body = '', options = {}) =>
   fetch(sessionUrl(path), { method: 'POST', headers: { 'Skep-Page': '1' }, body, ...options });
 
 /** Runs a shell command and returns its output. Throws the command's error message if it fails. */
-export const runCommand = (...args) => runOnPage('', args);
+export const runCommand = (...args) => runOnPage('', args).then(({ out }) => out);
 
 /** @param query names the page whose section offers the command */
 async function runOnPage(query, args) {
@@ -23,15 +23,15 @@ async function runOnPage(query, args) {
   if (!response.ok) throw new Error((await response.text()) || `skepd returned HTTP ${response.status}`);
   const { status, out, err } = await response.json();
   if (status) throw new Error(err.replace(/^Error: /, '').trim() || `The command exited with status ${status}`);
-  return out;
+  return { out, err };
 }
 
 /** Shows the output of a shell command. Runs the command again when the key changes, and while isPending accepts the output. */
 export const commandOutput = (key, args, renderOutput, isPending = () => false) =>
   h('div', { key, mount: node => {
-    const load = () => runCommand(...args).then(
-      out => {
-        render(node, renderOutput(out));
+    const load = () => runOnPage('', args).then(
+      ({ out, err }) => {
+        render(node, renderOutput(out, err));
         if (isPending(out)) setTimeout(() => node.isConnected && load(), POLL_INTERVAL);
       },
       e => render(node, h('p', { class: 'error', role: 'alert' }, e.message), h('button', { type: 'button', class: 'more', onclick: load }, 'Retry')));

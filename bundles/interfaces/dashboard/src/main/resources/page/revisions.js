@@ -11,7 +11,7 @@ export function rollbackButton(noun, name, number) {
     title: `Roll back ${name} to ${number ? `revision ${number}` : 'its previous revision'}?`,
     submitLabel: 'Roll back',
     fields: values => [
-      commandOutput(`preview ${values.force}`, args('--dry-run', values), out => h('pre', { class: 'code-block' }, out)),
+      commandOutput(`preview ${values.force}`, args('--dry-run', values), (out, warnings) => h('pre', { class: 'code-block' }, warnings + out)),
       !number && h('label', { key: 'force' }, h('input', { type: 'checkbox', name: 'force' }), ' Overwrite later changes (--force)'),
     ],
     args: values => args('--detach', values),

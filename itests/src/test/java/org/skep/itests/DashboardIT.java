@@ -107,6 +107,12 @@ class DashboardIT {
         browser.retryUntilText("app:one -> app:two", () -> navigate("/stacks/shop"));
         browser.awaitText("shop_data", "Succeeded");
         browser.retryUntilText("app:two -> app:one", () -> browser.click("Roll back to this revision"));
+        node.skep("service update -d --no-resolve-image --image app:hotfix shop_app")
+                .expectSuccess();
+        browser.retryUntilText("undoes a later update", () -> {
+            navigate("/stacks/shop");
+            browser.click("Roll back to this revision");
+        });
         browser.retryUntilText("rolled back to 1", () -> {
             navigate("/stacks/shop");
             browser.click("Roll back to this revision");

@@ -281,6 +281,14 @@ class RollbackTest {
         assertThat(images("web")).containsExactly("app:good2");
     }
 
+    @Test
+    void quietRollbackNamesWhatItOverwrites() {
+        deploy("", "web: {image: 'app:good1'}");
+        deploy("", "web: {image: 'app:good2'}");
+        run("service update --no-resolve-image --image app:hotfix app_web");
+        assertThat(run("stack rollback --quiet --to 1 app")).contains("undoes a later update");
+    }
+
     private Clients.Result deploy(String flags, String services) {
         Clients.Result result = world.run(
                 Clients.ADMIN,

@@ -39,15 +39,21 @@ public final class StackChanges {
     static List<String> rollbackLines(List<StackChange> changes) {
         List<String> lines = new ArrayList<>(hasChanges(changes) ? diffLines(changes) : List.of("No change"));
         for (StackChange change : changes) {
-            if (change.getNoun().equals("secret") && change.getAction() == Action.UPDATE) {
-                lines.add("secret " + change.getName() + " returns to the content that a deploy has replaced");
-            } else if (!change.getNote().isEmpty()) {
+            if (!change.getNote().isEmpty()) {
                 List<String> fields = SpecChanges.between(
                         withoutImageLabel(change.getBefore()), withoutImageLabel(change.getAfter()));
                 lines.add(change.getNote() + (fields.isEmpty() ? "" : ": " + String.join(", ", fields)));
             }
         }
         return lines;
+    }
+
+    static void warnAboutRestoredSecrets(List<StackChange> changes, Session session) {
+        changes.stream()
+                .filter(change -> change.getNoun().equals("secret") && change.getAction() == Action.UPDATE)
+                .forEach(secret -> session.err()
+                        .println("WARNING! secret " + secret.getName()
+                                + " returns to the content that a deploy has replaced"));
     }
 
     /** Returns a row for each changed object. */

@@ -70,6 +70,7 @@ public final class StackRollback implements ShellCommand {
     public Outcome run(Session session) throws InterruptedException {
         OptionalLong target = revision == null ? OptionalLong.empty() : OptionalLong.of(revision);
         List<StackChange> changes = control.stacks().rollback(stack, target, Requesters.of(session), dryRun, force);
+        StackChanges.warnAboutRestoredSecrets(changes, session);
         if (dryRun) {
             StackChanges.printWarnings(changes, session);
             return new Outcome.Text(StackChanges.rollbackLines(changes));

@@ -254,10 +254,12 @@ final class ReleaseUndo {
                     "use \"service rollback\" to undo only that update, or add --force or --to");
         }
         plan.notes()
-                .add(key.note(
+                .add(
                         later == LaterUpdates.UNDO
-                                ? "is rolled back too, which undoes a later update"
-                                : "keeps a later update"));
+                                ? StackChange.newBuilder()
+                                        .setWarning("the rollback undoes a later update of service " + key.name())
+                                        .build()
+                                : key.note("keeps a later update"));
         return later == LaterUpdates.UNDO;
     }
 
