@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.skep.control.server.stack.StackMembers;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.manager.Clients;
@@ -287,6 +288,19 @@ class RollbackTest {
         deploy("", "web: {image: 'app:good2'}");
         run("service update --no-resolve-image --image app:hotfix app_web");
         assertThat(run("stack rollback --quiet --to 1 app")).contains("undoes a later update");
+    }
+
+    @Test
+    void restoreOfTheSwarmDoesNotRepeatTheMigration() throws InterruptedException {
+        deploy("", withMigration("mode: replicated-job", "good1", "good1"));
+        StackMembers backup = new StackMembers(StackMembers.ANY_STACK, world.view());
+        deploy("", withMigration("mode: replicated-job", "good2", "good2"));
+        world.manager.control.stacks().restore(backup, Revisions.SWARM, /* dryRun= */ false, tx -> List.of());
+        world.time.advance(60);
+        assertThat(images("web")).containsExactly("app:good1");
+        assertThat(world.log)
+                .filteredOn(line -> line.contains("starts: app_migrate"))
+                .hasSize(2);
     }
 
     private Clients.Result deploy(String flags, String services) {

@@ -90,7 +90,7 @@ public final class SimulatedManager implements AutoCloseable {
     public final TestStore store;
     public final ServiceExtensions extensions;
 
-    final LocalControlFixture control;
+    public final LocalControlFixture control;
     final NodeQueries queries;
 
     private final ManualLoops loops;
