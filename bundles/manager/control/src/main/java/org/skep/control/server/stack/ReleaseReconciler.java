@@ -112,7 +112,7 @@ public final class ReleaseReconciler implements Reconciler {
 
     private void track(Revision revision) {
         if (revision.getRelease().getResult() == StackRelease.Result.IN_PROGRESS) {
-            trackers.put(revision.getId(), new ReleaseTracker());
+            trackers.put(revision.getId(), new ReleaseTracker(revision.getRecord()));
             schedulePoll();
         }
     }

@@ -1,8 +1,10 @@
 package org.skep.control.server.stack;
 
+import com.google.protobuf.Message;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,6 +18,7 @@ import org.skep.protocol.Names;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.revision.ReleaseRecord;
 import org.skep.protocol.revision.Revision;
 import org.skep.protocol.revision.StackRelease;
 import org.skep.store.SpecsInUse;
@@ -27,6 +30,13 @@ import org.skep.store.volume.VolumeUse;
 final class ReleaseTracker {
     private final DeploymentTracker tracker = new DeploymentTracker(DeploymentTracker.Options.DEFAULT);
     private final Set<String> observed = new HashSet<>();
+    private final Map<StackObjects.Key, Message> after;
+    private final Map<StackObjects.Key, Message> replaced;
+
+    ReleaseTracker(ReleaseRecord record) {
+        this.after = StackObjects.of(record.getAfter());
+        this.replaced = StackObjects.of(record.getReplaced());
+    }
 
     /** @param reason why the release failed */
     record Verdict(StackRelease.Result result, String reason) {}
@@ -35,7 +45,7 @@ final class ReleaseTracker {
     Optional<Verdict> evaluate(Revision revision, View view, Instant now) {
         List<ServiceState> services = revision.getRelease().getChangedServicesList().stream()
                 .flatMap(name -> view.services().named(name).stream())
-                .filter(service -> !hasLaterUpdate(service, revision, view))
+                .filter(service -> !hasLaterUpdate(service, view))
                 .map(service -> stateOf(service, view, now))
                 .toList();
         for (ServiceState service : services) {
@@ -48,7 +58,7 @@ final class ReleaseTracker {
         observed.stream()
                 .filter(name -> view.services()
                         .named(name)
-                        .filter(service -> !hasLaterUpdate(service, revision, view))
+                        .filter(service -> !hasLaterUpdate(service, view))
                         .isEmpty())
                 .forEach(tracker::forget);
         services.forEach(service -> observed.add(service.name()));
@@ -78,7 +88,7 @@ final class ReleaseTracker {
     }
 
     /** Whether the release's update has completed, so that the service's status belongs to another update. */
-    private static boolean hasLaterUpdate(Service service, Revision release, View view) {
+    private boolean hasLaterUpdate(Service service, View view) {
         if (!SpecsInUse.isUnfinished(service)
                 && !SpecsInUse.isRollback(service.getUpdateStatus().getState())) {
             return false;
@@ -86,8 +96,8 @@ final class ReleaseTracker {
         ServiceSpec stable =
                 StackObjects.withNetworkNames(SpecsInUse.stable(service).getSpec(), view);
         StackObjects.Key key = StackObjects.Key.service(Names.of(service));
-        Object released = StackObjects.of(release.getRecord().getAfter()).get(key);
-        if (StackObjects.of(release.getRecord().getReplaced()).get(key) instanceof ServiceSpec old) {
+        Object released = after.get(key);
+        if (replaced.get(key) instanceof ServiceSpec old) {
             return StackObjects.settingsDiffer(stable, old)
                     || !ServiceSpecUpdater.tasksDiffer(stable, (ServiceSpec) released);
         }
