@@ -10,9 +10,11 @@ import org.skep.protocol.Names;
 import org.skep.protocol.NodeSpec;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.revision.Revision;
 import org.skep.simulation.host.Container;
 import org.skep.simulation.host.Host;
 import org.skep.simulation.manager.Clients;
+import org.skep.store.Revisions;
 import org.skep.store.SpecsInUse;
 
 /** Runs one command on a swarm at rest, and compares what works before and after the command. */
@@ -173,9 +175,14 @@ final class Operation {
 
     /** New constraints may end a global service, or make a task wait for {@code volume move}. */
     private boolean leavesItsNode(String name) {
-        ServiceSpec spec = world.view().services().named(name).orElseThrow().getSpec();
-        return (spec.hasGlobal() || spec.getTask().getContainer().getMountsCount() > 0)
-                && spec.getTask().getPlacement().getConstraintsCount() > 0;
+        Service service = world.view().services().named(name).orElseThrow();
+        // An automatic rollback may have replaced the deployed revision.
+        return Revisions.of(world.view(), service.getId()).stream()
+                .limit(SpecsInUse.isRollback(service.getUpdateStatus().getState()) ? 2 : 1)
+                .map(Revision::getSpec)
+                .anyMatch(spec ->
+                        (spec.hasGlobal() || spec.getTask().getContainer().getMountsCount() > 0)
+                                && spec.getTask().getPlacement().getConstraintsCount() > 0);
     }
 
     /** Only a failure of the program itself is unpredictable, and may cost as many tasks as the parallelism. */
