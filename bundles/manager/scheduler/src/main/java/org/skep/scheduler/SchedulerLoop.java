@@ -32,6 +32,7 @@ import org.skep.store.loop.Reconciler;
 import org.skep.store.loop.Timers;
 import org.skep.store.placement.NodeInfo;
 import org.skep.store.placement.TaskRequirements;
+import org.skep.store.volume.DrainRules;
 import org.skep.store.volume.VolumeUse;
 
 /**
@@ -219,6 +220,8 @@ final class SchedulerLoop implements Reconciler {
                         .filter(service -> SpecsInUse.isUpdating(service) || released.contains(service.getId()))
                         .isEmpty())
                 .thenComparing(group -> !group.hasReplacements())
+                .thenComparing(
+                        group -> !group.hasReturningTasks(view) || !new DrainRules(view).needsData(group.first()))
                 .thenComparing(group -> !group.groupKey().isPinned() && !group.hasReturningTasks(view)));
         for (PendingGroup group : groups) {
             if (!group.blocked()) {
