@@ -1,6 +1,7 @@
 package org.skep.store.placement;
 
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -73,6 +74,7 @@ public final class DrainPlan {
                             .filter(task -> !reserve(task, service))
                             .toList());
         }
+        lacksRoom = lacksRoom || services.stream().anyMatch(service -> canLoseRoom(service, services));
         services.forEach(service -> visit(service, unplaced));
         return effects.entrySet().stream()
                 .map(effect -> "service " + effect.getKey() + " " + effect.getValue())
@@ -81,17 +83,59 @@ public final class DrainPlan {
 
     private boolean reserve(Task task, Service service) {
         ServiceSpec spec = SpecsInUse.revisionOf(task, service).getSpec();
-        if (spec.hasGlobal() || rules.needsData(task) && !rules.movesData(task, nodeId)) {
+        if (!moves(task, spec)) {
             return false;
         }
-        List<Node> others = state.nodes().all().stream()
-                .filter(node -> !node.getId().equals(nodeId))
-                .toList();
-        boolean fits = check.reserveAmong(others, task, spec).isEmpty();
+        boolean fits = check.reserveAmong(withoutDrainedNode(state.nodes().all()), task, spec)
+                .isEmpty();
         lacksRoom |= !fits
                 && ReplacementCheck.competesForRoom(spec)
                 && !check.suitableNodes(spec).isEmpty();
         return fits;
+    }
+
+    /** Whether the other replacements leave too little room if they go to the nodes that the service could use. */
+    private boolean canLoseRoom(Service service, List<Service> services) {
+        List<Task> tasks = competingTasks(service);
+        if (tasks.isEmpty() || check.suitableNodes(service.getSpec()).isEmpty()) {
+            return false;
+        }
+        ReplacementCheck worstCase = new ReplacementCheck(state);
+        // Without its node, a task with a volume is not bound to that node.
+        List<Task> unassigned = List.of(tasks.get(0).toBuilder().clearNodeId().build());
+        for (Service other :
+                services.stream().sorted(Comparator.comparing(service::equals)).toList()) {
+            for (Task task : competingTasks(other)) {
+                List<Node> usable = withoutDrainedNode(worstCase.destinations(
+                        unassigned, SpecsInUse.revisionOf(tasks.get(0), service).getSpec()));
+                if (worstCase
+                                .reserveAmong(
+                                        usable,
+                                        task,
+                                        SpecsInUse.revisionOf(task, other).getSpec())
+                                .isPresent()
+                        && other.equals(service)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private List<Task> competingTasks(Service service) {
+        return unvisited.get(service.getId()).stream()
+                .filter(task -> moves(task, service.getSpec())
+                        && ReplacementCheck.competesForRoom(
+                                SpecsInUse.revisionOf(task, service).getSpec()))
+                .toList();
+    }
+
+    private boolean moves(Task task, ServiceSpec spec) {
+        return !spec.hasGlobal() && (!rules.needsData(task) || rules.movesData(task, nodeId));
+    }
+
+    private List<Node> withoutDrainedNode(Collection<Node> nodes) {
+        return nodes.stream().filter(node -> !node.getId().equals(nodeId)).toList();
     }
 
     private void visit(Service service, Map<String, List<Task>> unplaced) {
