@@ -52,9 +52,7 @@ public final class DrainPlan {
         lacksRoom = view.services().all().stream()
                 .filter(service -> ReplacementCheck.competesForRoom(service.getSpec()))
                 .flatMap(service -> view.tasks().ofService(service.getId()).stream())
-                .anyMatch(task -> VolumeUse.isActive(task)
-                        && !VolumeUse.isLive(task)
-                        && task.getCrashLoop().getFailures() > 0);
+                .anyMatch(DrainPlan::isBetweenAttempts);
         unvisited = view.tasks().onNode(nodeId).stream()
                 .filter(ReplacementCheck::stays)
                 .collect(Collectors.groupingBy(Task::getServiceId));
@@ -68,6 +66,7 @@ public final class DrainPlan {
                 .toList();
         Map<String, List<Task>> unplaced = new HashMap<>();
         for (Service service : services) {
+            reserveForFailingTasks(service);
             unplaced.put(
                     service.getId(),
                     unvisited.get(service.getId()).stream()
@@ -79,6 +78,19 @@ public final class DrainPlan {
         return effects.entrySet().stream()
                 .map(effect -> "service " + effect.getKey() + " " + effect.getValue())
                 .toList();
+    }
+
+    /** A node on which the service's tasks keep failing has room between the attempts, but not for another replica. */
+    private void reserveForFailingTasks(Service service) {
+        state.tasks().ofService(service.getId()).stream()
+                .filter(DrainPlan::isBetweenAttempts)
+                .forEach(task -> reserve(task, service));
+    }
+
+    private static boolean isBetweenAttempts(Task task) {
+        return VolumeUse.isActive(task)
+                && !VolumeUse.isLive(task)
+                && task.getCrashLoop().getFailures() > 0;
     }
 
     private boolean reserve(Task task, Service service) {
