@@ -27,7 +27,6 @@ public record HereDocument(String delimiter, boolean literal, boolean stripsTabs
      *
      * @param start the offset of the first line in the text
      * @param end the offset of the delimiter's line
-     * @param closed whether the text has the delimiter
      */
-    public record Body(String text, int start, int end, boolean closed) {}
+    public record Body(String text, int start, int end) {}
 }

@@ -33,6 +33,10 @@ public final class InlineInput {
             String group = value.group("piped") != null ? "piped" : "string";
             hidden.set(value.start(group), value.end(group));
         }
+        if (ShellLine.isIncomplete(text) && text.indexOf('\n') >= 0) {
+            // An open quote contains the rest of the file.
+            hidden.set(text.indexOf('\n') + 1, text.length());
+        }
         TerminalInput.findPastedValue(text).ifPresent(start -> hidden.set(start, text.length()));
         return replace(text, hidden);
     }

@@ -1,5 +1,6 @@
 package org.skep.shell.line;
 
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
@@ -19,42 +20,33 @@ public final class PastedTextCheck {
     private PastedTextCheck() {}
 
     /**
-     * Rejects a word that would be parsed differently from how it looks.
+     * Returns an error for a word that would be parsed differently from how it looks.
      *
      * @param raw the word, including its quotes
      */
-    static void check(String raw) {
+    static Optional<SkepException> findError(String raw) {
         if (TYPOGRAPHIC_QUOTES.indexOf(raw.charAt(0)) >= 0) {
-            throw ShellLine.syntaxError(
+            return Optional.of(ShellLine.syntaxError(
                     "'" + raw.charAt(0) + "' is a typographic quote",
-                    "use a straight quote instead; to keep the character, put the word in straight quotes");
+                    "use a straight quote instead; to keep the character, put the word in straight quotes"));
         }
         Matcher flag = FLAG_WORD.matcher(raw);
         if (flag.matches()) {
-            throw ShellLine.syntaxError(
+            return Optional.of(ShellLine.syntaxError(
                     "'" + raw + "' is not a flag: " + TYPOGRAPHIC_DASH_MESSAGE,
-                    "type " + toAsciiFlag(flag) + ", or quote it to use it literally");
+                    "type " + toAsciiFlag(flag) + ", or quote it to use it literally"));
         }
         if (raw.startsWith("$(") && !raw.endsWith(")") || raw.startsWith("`") && raw.indexOf('`', 1) < 0) {
-            throw ShellLine.syntaxError(
+            return Optional.of(ShellLine.syntaxError(
                     "'" + raw + "': command substitution is not supported",
-                    "use your system shell: skep service rm $(skep service ls -q)");
+                    "use your system shell: skep service rm $(skep service ls -q)"));
         }
-    }
-
-    /** Whether the word passes the check without quotes. */
-    static boolean isPlain(String word) {
-        try {
-            check(word);
-            return true;
-        } catch (SkepException e) {
-            return false;
-        }
+        return Optional.empty();
     }
 
     /**
      * Adds a hint to an error message that quotes a flag with a typographic dash. If such a flag arrives quoted, for
-     * example from another shell, it passes {@link #check} and is parsed as an object name.
+     * example from another shell, it passes {@link #findError} and is parsed as an object name.
      */
     public static String addDashHint(String error) {
         Matcher flag = FLAG_IN_ERROR_MESSAGE.matcher(error);

@@ -25,6 +25,8 @@ public record Pipeline(Condition condition, List<List<ShellWord>> stages, Option
     public enum Condition {
         /** {@code ;} or nothing. */
         ALWAYS,
+        /** A line break. After a failure, no further line runs. */
+        NEXT_LINE,
         /** {@code &&} */
         AFTER_SUCCESS,
         /** {@code ||} */

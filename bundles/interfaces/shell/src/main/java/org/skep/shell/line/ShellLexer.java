@@ -6,101 +6,134 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
 import org.skep.shell.line.ShellLine.Token;
 
-/** Splits a command line into words and operators. */
+/**
+ * Splits commands into words and operators, and alone decides where a command ends. The lexer continues after a syntax
+ * error, so that an error never moves the end of a quote or a here-document.
+ */
 final class ShellLexer {
 
     private static final String SPECIAL = "\n'\"\\;|&#<>";
 
-    /** A backslash followed only by white space. The next line may start with a pasted {@code > } prompt. */
-    private static final Pattern CONTINUATION = Pattern.compile("\\\\[ \t\r]*(\n(?:> )?|\\z)");
+    /** A backslash followed only by white space. */
+    private static final Pattern CONTINUATION = Pattern.compile("\\\\[ \t\r]*+(?=\n|\\z)");
 
-    private static final Pattern HERE_DOCUMENT =
-            Pattern.compile("<<(?<tabs>-)?[ \t]*+(?:(?<quote>['\"])(?<quoted>[^'\"\n]++)\\k<quote>"
-                    + "|(?<escape>\\\\)?(?<name>[\\w.-]++))(?![^\\s;|&<>])");
+    private static final Pattern TEMPLATE_ACTION = Pattern.compile("\\{\\{(?:[^\n]{0,1024}?}})?");
 
-    private final String text;
-    private final boolean lenient;
+    private final StringBuilder text;
+    private final Supplier<Optional<String>> nextLine;
     private final Variables variables;
     private final List<Token> tokens = new ArrayList<>();
     private final Deque<HereDocument> openDocuments = new ArrayDeque<>();
     private final Map<HereDocument, HereDocument.Body> bodies = new LinkedHashMap<>();
+    private Optional<SkepException> error = Optional.empty();
+    private boolean incomplete;
     private int position;
     private boolean wordHasTemplate;
 
-    /** @param lenient whether to tolerate syntax errors, for completion and for masking secrets */
-    ShellLexer(String text, boolean lenient, Variables variables) {
-        this.text = text;
+    /**
+     * @param text includes the further lines that the lexer has requested
+     * @param incomplete whether the last command requires another line
+     */
+    record Result(
+            String text,
+            List<Token> tokens,
+            Map<HereDocument, HereDocument.Body> bodies,
+            Optional<SkepException> error,
+            boolean incomplete) {}
+
+    private ShellLexer(String text, Supplier<Optional<String>> nextLine, Variables variables) {
+        this.text = new StringBuilder(text);
+        this.nextLine = nextLine;
         this.variables = variables;
-        this.lenient = lenient;
     }
 
-    List<Token> tokens() {
-        while (position < text.length()) {
-            char c = text.charAt(position);
-            if (c == '\\' && skipContinuation()) {
-                // A continuation between two words must not start an empty word.
-                continue;
-            }
-            if (isBlank(c)) {
-                position++;
-            } else if (c == '#') {
-                skipComment();
-            } else if (c == '\n') {
-                addOperator(";", 1);
-                readBodies();
-            } else if (c == ';') {
-                addOperator(";", 1);
-            } else if (text.startsWith("<<", position)) {
-                readHereDocument();
-            } else if (c == '|') {
-                addOperator(text.startsWith("||", position) ? "||" : "|");
-            } else if (text.startsWith("&&", position)) {
-                addOperator("&&");
-            } else if (c == '&' && !lenient) {
-                throw ShellLine.syntaxError("'&' is not supported", "quote it to use it literally");
-            } else if (c == '&' && (position + 1 == text.length() || isBlank(text.charAt(position + 1)))) {
-                // Lenient mode only: treat a trailing '&' as the end of the command, as other shells do.
-                addOperator(";", 1);
-            } else if (lenient && (c == '<' || c == '>')) {
-                position++;
-            } else if (c == '<' || c == '>') {
-                throw ShellLine.syntaxError(
-                        "'" + c + "' is not supported: the shell has no redirection", "quote it to use it literally");
-            } else {
-                tokens.add(new Token(readWord(), null, null));
-            }
+    static Result read(String text, Variables variables) {
+        return new ShellLexer(text, Optional::empty, variables).read();
+    }
+
+    /** Requests further lines until the command is complete. */
+    static Result readCommand(String firstLine, Supplier<Optional<String>> nextLine) {
+        return new ShellLexer(firstLine, nextLine, Variables.NONE).read();
+    }
+
+    private Result read() {
+        while (position < text.length() || (requiresCommand() || !openDocuments.isEmpty()) && hasMore()) {
+            readToken();
         }
         readBodies();
-        return tokens;
+        return new Result(text.toString(), tokens, bodies, error, incomplete);
     }
 
-    /** Returns the here-documents in their order. Call {@link #tokens} first. */
-    Map<HereDocument, HereDocument.Body> bodies() {
-        return bodies;
+    /** Call this only where the command cannot end. Appends the next line if necessary. */
+    private boolean hasMore() {
+        if (position == text.length() && !incomplete) {
+            nextLine.get().ifPresentOrElse(line -> text.append('\n').append(line), () -> incomplete = true);
+        }
+        return position < text.length();
+    }
+
+    private boolean requiresCommand() {
+        String operator =
+                tokens.isEmpty() ? null : tokens.get(tokens.size() - 1).operator();
+        return operator != null && !ShellLine.SEPARATORS.contains(operator);
+    }
+
+    private void readToken() {
+        char c = text.charAt(position);
+        if (c == '\\' && skipContinuation()) {
+            // A continuation between two words must not start an empty word.
+            return;
+        }
+        if (isBlank(c)) {
+            position++;
+        } else if (c == '#') {
+            position = endOfLine();
+        } else if (c == '\n') {
+            if (!requiresCommand()) {
+                tokens.add(new Token(null, "\n", null));
+            }
+            readBodies();
+            position = Math.min(position + 1, text.length());
+        } else if (isAt("<<")) {
+            readHereDocument();
+        } else if (isAt("&&") || isAt("||")) {
+            addOperator(text.substring(position, position + 2));
+        } else if (c == ';' || c == '|') {
+            addOperator(String.valueOf(c));
+        } else if (c == '&' && (position + 1 == text.length() || isBlank(text.charAt(position + 1)))) {
+            reportAmpersand();
+            addOperator(";");
+        } else if (c == '<' || c == '>') {
+            report("'" + c + "' is not supported: the shell has no redirection", "quote it to use it literally");
+            position++;
+        } else {
+            tokens.add(new Token(readWord(variables), null, null));
+        }
     }
 
     private void readHereDocument() {
-        Matcher operator = HERE_DOCUMENT.matcher(text).region(position, text.length());
-        if (operator.lookingAt()) {
-            boolean quoted = operator.group("quote") != null;
-            HereDocument document = new HereDocument(
-                    operator.group(quoted ? "quoted" : "name"),
-                    quoted || operator.group("escape") != null,
-                    operator.group("tabs") != null,
-                    position);
-            openDocuments.add(document);
-            tokens.add(new Token(null, null, document));
-            position = operator.end();
-        } else if (lenient) {
-            position += 2;
-        } else {
-            throw ShellLine.syntaxError("'<<' requires a word that ends the here-document", "for example, <<EOF");
+        int start = position;
+        position += 2;
+        boolean isHereString = skip("<");
+        boolean stripsTabs = skip("-");
+        while (position < text.length() && isBlank(text.charAt(position))) {
+            position++;
         }
+        if (isHereString || isEndOfWord()) {
+            report("'<<' requires a word that ends the here-document", "for example, <<EOF");
+            return;
+        }
+        ShellWord delimiter = readWord(Variables.NONE);
+        HereDocument document = new HereDocument(delimiter.text(), !delimiter.literal(), stripsTabs, start);
+        openDocuments.add(document);
+        tokens.add(new Token(null, null, document));
     }
 
     private void readBodies() {
@@ -110,26 +143,22 @@ final class ShellLexer {
         }
     }
 
+    /** Starts and ends at the end of a line. */
     private HereDocument.Body readBody(HereDocument document) {
-        int start = position;
+        int start = Math.min(position + 1, text.length());
         StringBuilder body = new StringBuilder();
-        while (position < text.length()) {
-            int lineStart = position;
-            int lineEnd = text.indexOf('\n', position);
-            String line = text.substring(position, lineEnd < 0 ? text.length() : lineEnd);
-            position = lineEnd < 0 ? text.length() : lineEnd + 1;
+        while (hasMore()) {
+            int lineStart = ++position;
+            position = endOfLine();
+            String line = text.substring(lineStart, text.charAt(position - 1) == '\r' ? position - 1 : position);
             if (document.endsAt(line)) {
                 String lines = body.toString();
-                return new HereDocument.Body(
-                        document.literal() ? lines : variables.replace(lines), start, lineStart, true);
+                return new HereDocument.Body(document.literal() ? lines : variables.replace(lines), start, lineStart);
             }
             body.append(document.unindent(line)).append('\n');
         }
-        if (!lenient) {
-            throw SkepException.user(
-                    ShellLine.UNCLOSED, "the here-document has no end", "add a line with only " + document.delimiter());
-        }
-        return new HereDocument.Body(body.toString(), start, position, false);
+        report(ShellLine.UNCLOSED, "the here-document has no end", "add a line with only " + document.delimiter());
+        return new HereDocument.Body(body.toString(), start, position);
     }
 
     /**
@@ -145,87 +174,71 @@ final class ShellLexer {
     }
 
     private void addOperator(String operator) {
-        addOperator(operator, operator.length());
-    }
-
-    private void addOperator(String operator, int length) {
         tokens.add(new Token(null, operator, null));
-        position += length;
+        position += operator.length();
     }
 
-    private void skipComment() {
-        int end = text.indexOf('\n', position);
-        position = end < 0 ? text.length() : end;
-    }
-
-    private ShellWord readWord() {
+    private ShellWord readWord(Variables values) {
         int start = position;
         wordHasTemplate = false;
         StringBuilder word = new StringBuilder();
-        while (position < text.length()) {
-            char c = text.charAt(position);
-            if (c == '\'') {
-                position++;
-                readUntil('\'', word);
-            } else if (c == '"') {
-                position++;
-                readDoubleQuoted(word);
-            } else if (c == '\\') {
+        while (!isEndOfWord()) {
+            if (skip("'")) {
+                readSingleQuoted(word);
+            } else if (skip("\"")) {
+                readDoubleQuoted(word, values);
+            } else if (isAt("\\")) {
                 readEscape(word);
-            } else if (text.startsWith("{{", position)) {
-                readTemplateAction(word);
-            } else if (isBlank(c) || "\n;|".indexOf(c) >= 0 || c == '&' && !isAmpersandPartOfWord()) {
-                break;
-            } else if (position == start + 1 && text.startsWith("-<<", start)) {
-                break;
+            } else if (isAt("{{")) {
+                readTemplateAction(word, values);
             } else {
-                position = variables.append(text, position, word);
+                // A single '&' stays in its word, so that a password with that character is masked completely.
+                if (isAt("&")) {
+                    reportAmpersand();
+                }
+                position = values.append(text, position, word);
             }
         }
-        if (!lenient) {
-            PastedTextCheck.check(text.substring(start, position));
+        String raw = text.substring(start, position);
+        error = error.or(() -> PastedTextCheck.findError(raw));
+        return new ShellWord(word.toString(), start, position, raw.contentEquals(word));
+    }
+
+    private boolean isEndOfWord() {
+        return position == text.length()
+                || isBlank(text.charAt(position))
+                || "\n;|".indexOf(text.charAt(position)) >= 0
+                || isAt("&&")
+                || isAt("<<");
+    }
+
+    private void readSingleQuoted(StringBuilder word) {
+        while (isInQuote("'")) {
+            word.append(text.charAt(position++));
         }
-        return new ShellWord(
-                word.toString(),
-                start,
-                position,
-                text.substring(start, position).contentEquals(word));
     }
 
-    /**
-     * In lenient mode, a single {@code &} is part of the word, so that a password that contains {@code &} is masked
-     * completely.
-     */
-    private boolean isAmpersandPartOfWord() {
-        return lenient && !text.startsWith("&&", position);
-    }
-
-    private void readUntil(char quote, StringBuilder word) {
-        int end = text.indexOf(quote, position);
-        if (end < 0) {
-            reportUnclosed(quote);
-            end = text.length();
-            word.append(text, position, end);
-            position = end;
-            return;
-        }
-        word.append(text, position, end);
-        position = end + 1;
-    }
-
-    private void readDoubleQuoted(StringBuilder word) {
-        while (position < text.length()) {
-            char c = text.charAt(position++);
-            if (c == '"') {
-                return;
-            }
-            if (c == '\\' && position < text.length() && "\"\\".indexOf(text.charAt(position)) >= 0) {
-                word.append(text.charAt(position++));
+    private void readDoubleQuoted(StringBuilder word, Variables values) {
+        while (isInQuote("\"")) {
+            if (isAt("\\\"") || isAt("\\\\")) {
+                word.append(text.charAt(position + 1));
+                position += 2;
+            } else if (isAt("\\\n") || isAt("\\") && position + 1 == text.length()) {
+                position++;
+                skipLineBreak();
             } else {
-                position = variables.append(text, position - 1, word);
+                position = values.append(text, position, word);
             }
         }
-        reportUnclosed('"');
+    }
+
+    /** Skips the closing quote. */
+    private boolean isInQuote(String quote) {
+        if (!hasMore()) {
+            report(ShellLine.UNCLOSED, "a closing " + quote + " is missing", "");
+            return false;
+        }
+        return !skip(quote);
     }
 
     private void readEscape(StringBuilder word) {
@@ -235,40 +248,73 @@ final class ShellLexer {
         position++;
         // Keep the backslash of "\t" and "\n" in a --format template. Over SSH, the quotes around the template have
         // already been stripped by the user's shell.
-        if (wordHasTemplate && (text.startsWith("t", position) || text.startsWith("n", position))) {
+        if (wordHasTemplate && (isAt("t") || isAt("n"))) {
             word.append('\\');
         }
         word.append(text.charAt(position++));
     }
 
-    /** Skips a backslash at the end of a line, which continues the command on the next line. */
+    /** Skips a backslash at the end of a line. The next line may start with a pasted {@code > } prompt. */
     private boolean skipContinuation() {
         Matcher matcher = CONTINUATION.matcher(text).region(position, text.length());
         if (!matcher.lookingAt()) {
             return false;
         }
-        if (matcher.group(1).isEmpty() && !lenient) {
-            throw SkepException.user(ShellLine.CONTINUED, "the line ends with a lone '\\'", "");
-        }
         position = matcher.end();
+        if (!skipLineBreak()) {
+            report(ShellLine.CONTINUED, "the line ends with a lone '\\'", "");
+        }
+        skip("> ");
         return true;
+    }
+
+    private boolean skipLineBreak() {
+        return hasMore() && skip("\n");
     }
 
     /**
      * Reads a template action such as <code>{{json .Name}}</code> as one unit, including spaces and operators, because
      * a command that is sent over SSH has lost its quotes.
      */
-    private void readTemplateAction(StringBuilder word) {
+    private void readTemplateAction(StringBuilder word, Variables values) {
         wordHasTemplate = true;
-        int end = text.indexOf("}}", position);
-        int stop = end < 0 ? position + 2 : end + 2;
-        word.append(variables.replace(text.substring(position, stop)));
-        position = stop;
+        String action = TEMPLATE_ACTION
+                .matcher(text)
+                .region(position, text.length())
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
+        word.append(values.replace(action));
+        position += action.length();
     }
 
-    private void reportUnclosed(char quote) {
-        if (!lenient) {
-            throw SkepException.user(ShellLine.UNCLOSED, "a closing " + quote + " is missing", "");
-        }
+    private int endOfLine() {
+        int end = text.indexOf("\n", position);
+        return end < 0 ? text.length() : end;
+    }
+
+    private boolean isAt(String expected) {
+        return position + expected.length() <= text.length()
+                && text.charAt(position) == expected.charAt(0)
+                && text.substring(position, position + expected.length()).equals(expected);
+    }
+
+    private boolean skip(String expected) {
+        boolean found = isAt(expected);
+        position += found ? expected.length() : 0;
+        return found;
+    }
+
+    private void reportAmpersand() {
+        report("'&' is not supported", "quote it to use it literally");
+    }
+
+    private void report(String message, String hint) {
+        report(ShellLine.INVALID, message, hint);
+    }
+
+    private void report(String code, String message, String hint) {
+        error = error.or(() -> Optional.of(SkepException.user(code, message, hint)));
     }
 }

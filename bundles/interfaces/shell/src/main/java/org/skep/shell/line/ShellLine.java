@@ -29,6 +29,9 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
     static final String UNCLOSED = "LINE_UNCLOSED";
     static final String CONTINUED = "LINE_CONTINUED";
 
+    /** The operators that require no further command. */
+    static final Set<String> SEPARATORS = Set.of(";", "\n");
+
     public ShellLine {
         pipelines = List.copyOf(pipelines);
         documents = Collections.unmodifiableMap(new LinkedHashMap<>(documents));
@@ -71,13 +74,16 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
     }
 
     private static ShellLine parse(String text, boolean lenient, Variables variables) {
-        ShellLexer lexer = new ShellLexer(text, lenient, variables);
+        ShellLexer.Result lexer = ShellLexer.read(text, variables);
+        if (!lenient && lexer.error().isPresent()) {
+            throw lexer.error().get();
+        }
         List<Pipeline> pipelines = new ArrayList<>();
         Condition condition = Condition.ALWAYS;
         List<List<ShellWord>> stages = new ArrayList<>();
         List<ShellWord> words = new ArrayList<>();
         Optional<String> input = Optional.empty();
-        String operator = "";
+        String operator = ";";
         for (Token token : lexer.tokens()) {
             if (token.word() != null) {
                 words.add(token.word());
@@ -90,7 +96,7 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
                 input = Optional.of(lexer.bodies().get(token.document()).text());
                 continue;
             }
-            if (!token.operator().equals(";") || !stages.isEmpty()) {
+            if (!SEPARATORS.contains(token.operator()) || !SEPARATORS.contains(operator)) {
                 require(!words.isEmpty() || lenient, "a command is missing before '" + token.operator() + "'");
             }
             if (!words.isEmpty()) {
@@ -109,7 +115,7 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
             condition = condition(operator);
         }
         require(
-                !words.isEmpty() || lenient || operator.isEmpty() || operator.equals(";"),
+                !words.isEmpty() || lenient || SEPARATORS.contains(operator),
                 "a command is missing after '" + operator + "'");
         if (!words.isEmpty()) {
             stages.add(words);
@@ -129,7 +135,7 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
     public static PartialCommand parsePartial(String text) {
         List<ShellWord> words = new ArrayList<>();
         boolean piped = false;
-        for (Token token : new ShellLexer(text, /* lenient= */ true, Variables.NONE).tokens()) {
+        for (Token token : ShellLexer.read(text, Variables.NONE).tokens()) {
             if (token.word() != null) {
                 words.add(token.word());
             } else if (token.operator() != null) {
@@ -146,6 +152,7 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
     private static Condition condition(String operator) {
         return switch (operator) {
             case "&&" -> Condition.AFTER_SUCCESS;
+            case "\n" -> Condition.NEXT_LINE;
             case "||" -> Condition.AFTER_FAILURE;
             default -> Condition.ALWAYS;
         };
@@ -155,30 +162,9 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
         return Set.of(INVALID, UNCLOSED, CONTINUED).contains(e.code());
     }
 
-    /** Whether the text ends with a line continuation. */
-    public static boolean isContinued(String text) {
-        String code = errorCode(text);
-        // The continuation of an invalid line must not run as a command.
-        return code.equals(CONTINUED)
-                || code.equals(INVALID)
-                        && text.length() <= MAX_LENGTH
-                        && text.stripTrailing().endsWith("\\");
-    }
-
-    /** Whether the text needs another line, because of a line continuation, a quote or a here-document. */
+    /** Whether the text needs another line, because of a line continuation, an operator, a quote or a here-document. */
     public static boolean isIncomplete(String text) {
-        return errorCode(text).equals(UNCLOSED)
-                || isContinued(text)
-                || !parseLenient(text).documents().values().stream().allMatch(HereDocument.Body::closed);
-    }
-
-    private static String errorCode(String text) {
-        try {
-            parse(text);
-            return "";
-        } catch (SkepException e) {
-            return e.code();
-        }
+        return ShellLexer.read(text, Variables.NONE).incomplete();
     }
 
     private static void rejectBinary(String text) {
@@ -211,7 +197,9 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
 
     /** Quotes the text, if necessary, so that it is parsed as one word. */
     public static String quote(String word) {
-        if (!word.isEmpty() && word.chars().noneMatch(ShellLexer::isSpecial) && PastedTextCheck.isPlain(word)) {
+        if (!word.isEmpty()
+                && word.chars().noneMatch(ShellLexer::isSpecial)
+                && PastedTextCheck.findError(word).isEmpty()) {
             return word;
         }
         return "'" + word.replace("'", "'\\''") + "'";

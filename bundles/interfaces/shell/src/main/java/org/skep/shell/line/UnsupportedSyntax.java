@@ -12,6 +12,11 @@ final class UnsupportedSyntax {
 
     private UnsupportedSyntax() {}
 
+    /** Whether the lines after this command may be a block or a command substitution. */
+    static boolean mayStartBlock(List<String> raw) {
+        return KEYWORD.matcher(raw.get(0)).matches() || raw.get(raw.size() - 1).matches(".*[({]");
+    }
+
     /** @param raw the words of a command, including their quotes */
     static void check(List<String> raw) {
         String first = raw.get(0);

@@ -79,8 +79,11 @@ public record Variables(Map<String, String> values) {
     }
 
     /** Appends the character or the variable at the position, and returns the position that follows. */
-    int append(String text, int position, StringBuilder result) {
-        if (!values.isEmpty() && text.startsWith("\\$", position)) {
+    int append(CharSequence text, int position, StringBuilder result) {
+        if (!values.isEmpty()
+                && text.charAt(position) == '\\'
+                && position + 1 < text.length()
+                && text.charAt(position + 1) == '$') {
             result.append('$');
             return position + 2;
         }

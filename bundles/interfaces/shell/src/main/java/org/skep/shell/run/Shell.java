@@ -89,9 +89,13 @@ public final class Shell implements Interpreter {
         }
         int status = 0;
         for (Pipeline pipeline : line.pipelines()) {
+            if (status != 0 && pipeline.condition() == Pipeline.Condition.NEXT_LINE) {
+                session.err().print("The remaining lines have not run.\n");
+                break;
+            }
             boolean shouldRun =
                     switch (pipeline.condition()) {
-                        case ALWAYS -> true;
+                        case ALWAYS, NEXT_LINE -> true;
                         case AFTER_SUCCESS -> status == 0;
                         case AFTER_FAILURE -> status != 0;
                     };

@@ -21,7 +21,7 @@ class ShellLineTest {
     private static String shape(ShellLine line) {
         return line.pipelines().stream()
                 .map(pipeline -> switch (pipeline.condition()) {
-                            case ALWAYS -> ";";
+                            case ALWAYS, NEXT_LINE -> ";";
                             case AFTER_SUCCESS -> "&";
                             case AFTER_FAILURE -> "/";
                         }

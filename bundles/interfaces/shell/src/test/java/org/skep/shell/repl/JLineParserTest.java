@@ -34,14 +34,14 @@ class JLineParserTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"echo 'a", "echo a \\", "echo a\\", "echo a \\\n b \\ "})
+    @ValueSource(strings = {"a |", "echo 'a", "echo a \\", "echo a\\", "echo a \\\n b \\ "})
     void openQuoteOrContinuationRequestsMoreInput(String line) {
         assertThatThrownBy(() -> parser.parse(line, line.length(), ParseContext.ACCEPT_LINE))
                 .isInstanceOf(EOFError.class);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"echo a", "echo a \\\\", "echo '\\'", "echo a # \\", "echo a \\\n b", "a |", ""})
+    @ValueSource(strings = {"echo a", "echo a \\\\", "echo '\\'", "echo a # \\", "echo a \\\n b", "| a", ""})
     void acceptsCompleteLines(String line) {
         assertThat(parser.parse(line, line.length(), ParseContext.ACCEPT_LINE).line())
                 .isEqualTo(line);

@@ -164,6 +164,32 @@ class BatchTest {
         assertThat(InlineInput.maskSuspected("node ls | awk")).isEqualTo("node ls | awk");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "nope '\n%s\n'",
+                "nope & \"\n%s\n\"",
+                "echo a<<EOF\n%s\nEOF",
+                "nope <<E'O'F!\n%s\nEOF!",
+                "nope &&\n# comment\n%s",
+                "nope > x \\\n%s",
+                "nope {{ '\n%s\n}}'"
+            })
+    void continuedTextNeverRunsAsACommand(String text) throws InterruptedException {
+        assertThat(batch("--keep-going", text.formatted("node promote alpha") + "\necho end")
+                        .out())
+                .endsWith("end\n");
+        session.run(text.formatted("node promote alpha"));
+        assertThat(session.commands.calls).isEmpty();
+    }
+
+    @Test
+    void commandOfSeveralLinesStopsAtTheFirstFailure() throws InterruptedException {
+        Result result = session.run("nope; echo a\nnode inspect nobody\necho b");
+        assertThat(result.status()).isOne();
+        assertThat(result.out()).isEqualTo("a\n");
+    }
+
     @Test
     void auditLogHasTheValuesThatWereUsed() throws InterruptedException {
         batch("--var NODE=alpha", "node inspect ${NODE}");
@@ -188,7 +214,7 @@ class BatchTest {
                 size - <<EOF
                 not a command
                 EOF
-                echo 'a
+                echo a &
                 watch -c 1 service create
                 node ls | node ls
                 source %s
@@ -201,7 +227,7 @@ class BatchTest {
                 .containsExactly(
                         "Error: line 2: unknown command: nod",
                         "Error: line 2: unknown flag: --frob",
-                        "Error: line 6: a closing ' is missing",
+                        "Error: line 6: '&' is not supported",
                         "Error: line 7: missing: IMAGE",
                         "Error: line 8: 'node ls' reads a pipe only from echo",
                         "Error: line 9: " + included + ", line 2: unknown command: node lss");
