@@ -1,6 +1,7 @@
 package org.skep.shell.builtin;
 
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -14,6 +15,8 @@ import org.skep.api.command.Secret;
 import org.skep.api.file.IoReasons;
 import org.skep.shell.line.BatchReader;
 import org.skep.shell.line.InlineInput;
+import org.skep.shell.line.ScriptInput;
+import org.skep.shell.line.ShellLine;
 import org.skep.shell.line.Variables;
 import org.skep.shell.session.ShellSession;
 import picocli.CommandLine.Command;
@@ -64,7 +67,7 @@ final class SourceBuiltin implements Builtin {
         // The script is read from standard input, so its commands must not consume that input.
         ShellSession scriptSession = file.equals("-") ? session.withoutInput() : session;
         AtomicInteger worstStatus = new AtomicInteger();
-        forEachCommand(session, command -> {
+        forEachCommand(session, keepGoing ? Optional.empty() : Optional.of(variables), command -> {
             if (echo && !command.text().isBlank()) {
                 session.out().print("swarm> " + InlineInput.maskSuspected(command.text()) + "\n");
             }
@@ -87,7 +90,7 @@ final class SourceBuiltin implements Builtin {
     public List<String> check(ShellSession session, Interpreter shell) throws InterruptedException {
         Variables variables = Variables.parse(assignments);
         List<String> errors = new ArrayList<>();
-        forEachCommand(session, command -> {
+        forEachCommand(session, Optional.empty(), command -> {
             List<String> found = shell.check(command.text(), variables, session.withoutInput());
             found.forEach(error -> errors.add(location(command.line()) + ": " + error));
             if (errors.size() < MAX_ERRORS && (found.isEmpty() || !command.mayStartBlock())) {
@@ -104,10 +107,17 @@ final class SourceBuiltin implements Builtin {
         boolean handle(BatchReader.Command command) throws InterruptedException;
     }
 
-    private void forEachCommand(ShellSession session, CommandHandler handler) throws InterruptedException {
+    /** @param syntaxCheck the variables with which a file must be valid before its first command is handled */
+    private void forEachCommand(ShellSession session, Optional<Variables> syntaxCheck, CommandHandler handler)
+            throws InterruptedException {
         session.beginFile(file);
-        try (InputStream in = new BufferedInputStream(session.open(file))) {
-            BatchReader reader = new BatchReader(in);
+        try (InputStream source = session.open(file);
+                ScriptInput in = new ScriptInput(source)) {
+            Optional<byte[]> content = in.peekFile(start -> syntaxCheck.isPresent());
+            if (content.isPresent()) {
+                requireValidSyntax(content.get(), syntaxCheck.orElseThrow());
+            }
+            BatchReader reader = new BatchReader(new BufferedInputStream(in));
             Optional<BatchReader.Command> command = next(reader);
             while (command.isPresent() && handler.handle(command.get()) && !session.isExitRequested()) {
                 command = next(reader);
@@ -118,6 +128,22 @@ final class SourceBuiltin implements Builtin {
             throw SkepException.user(ErrorCodes.FILE_UNREADABLE, "cannot read " + file + ": " + IoReasons.of(e), "");
         } finally {
             session.endFile();
+        }
+    }
+
+    private void requireValidSyntax(byte[] content, Variables variables) throws IOException {
+        BatchReader reader = new BatchReader(new ByteArrayInputStream(content));
+        Optional<BatchReader.Command> command = next(reader);
+        while (command.isPresent() && !command.get().text().strip().equals("exit")) {
+            try {
+                ShellLine.parse(command.get().text(), variables);
+            } catch (SkepException e) {
+                throw SkepException.user(
+                        e.code(),
+                        e.getMessage() + "; see " + location(command.get().line()) + "; no command of the file has run",
+                        e.hint());
+            }
+            command = next(reader);
         }
     }
 

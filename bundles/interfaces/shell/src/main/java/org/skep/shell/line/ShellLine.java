@@ -59,6 +59,7 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
                     .forEach(words -> UnsupportedSyntax.check(
                             words.stream().map(line::raw).toList()));
         }
+        variables.requireNoCommandLine(line);
         return line;
     }
 

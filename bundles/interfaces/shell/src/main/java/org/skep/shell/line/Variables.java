@@ -35,7 +35,7 @@ public record Variables(Map<String, String> values) {
     }
 
     /** Rejects a variable in the quoted command line of {@code watch}, where the value would be parsed again. */
-    public void requireNoCommandLine(ShellLine line) {
+    void requireNoCommandLine(ShellLine line) {
         for (Pipeline pipeline : line.pipelines()) {
             for (List<ShellWord> stage : pipeline.stages()) {
                 List<ShellWord> words = Pipeline.command(stage);

@@ -80,7 +80,7 @@ public final class Shell implements Interpreter {
     public int run(String text, Variables variables, ShellSession session) throws InterruptedException {
         ShellLine line;
         try {
-            line = parse(text, variables);
+            line = ShellLine.parse(text, variables);
         } catch (SkepException e) {
             renderer.printError(e, session);
             String start = text.substring(0, Math.min(text.length(), ShellLine.MAX_LENGTH));
@@ -113,17 +113,11 @@ public final class Shell implements Interpreter {
         return status;
     }
 
-    private static ShellLine parse(String text, Variables variables) {
-        ShellLine line = ShellLine.parse(text, variables);
-        variables.requireNoCommandLine(line);
-        return line;
-    }
-
     @Override
     public List<String> check(String text, Variables variables, ShellSession session) throws InterruptedException {
         List<Pipeline> pipelines;
         try {
-            pipelines = parse(text, variables).pipelines();
+            pipelines = ShellLine.parse(text, variables).pipelines();
         } catch (SkepException e) {
             return List.of(e.line());
         }

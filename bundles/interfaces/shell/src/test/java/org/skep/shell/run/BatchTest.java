@@ -190,6 +190,17 @@ class BatchTest {
         assertThat(result.out()).isEqualTo("a\n");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"echo 'b", "echo b > c", "echo ${W}", "size - <<EOF", "echo b |", "echo \0"})
+    void syntaxErrorStopsAFileBeforeItsFirstCommand(String line) throws InterruptedException {
+        Result result = batch("--var V=1", "echo a\n" + line);
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).contains("line 2");
+        assertThat(batch("--var V=1 --keep-going", "echo a\n" + line).out()).isEqualTo("a\n");
+        assertThat(batch("--var V=1", "echo a\nexit\n" + line)).isEqualTo(new Result(0, "a\n", ""));
+    }
+
     @Test
     void auditLogHasTheValuesThatWereUsed() throws InterruptedException {
         batch("--var NODE=alpha", "node inspect ${NODE}");
