@@ -5,6 +5,7 @@ import org.jline.reader.impl.LineReaderImpl;
 import org.jline.terminal.Terminal;
 import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStyle;
+import org.skep.shell.line.ShellLine;
 
 /**
  * The line editor of the prompt, with a status line below the input. JLine's {@code Status} is not used, because it
@@ -26,6 +27,13 @@ final class PromptLineReader extends LineReaderImpl {
         });
         getWidgets().put(UP_LINE_OR_SEARCH, () -> getBuffer().up() || searchHistory(-1));
         getWidgets().put(DOWN_LINE_OR_SEARCH, () -> getBuffer().down() || searchHistory(1));
+        getWidgets().put(EXPAND_OR_COMPLETE, () -> isInContinuedText() ? selfInsert() : expandOrComplete());
+    }
+
+    /** Whether the cursor is in a here-document, or in a quote of several lines, where a tab is text. */
+    private boolean isInContinuedText() {
+        String typed = buf.upToCursor();
+        return typed.contains("\n") && ShellLine.isIncomplete(typed + "x");
     }
 
     /** May be called on any thread. An empty text removes the status line. */

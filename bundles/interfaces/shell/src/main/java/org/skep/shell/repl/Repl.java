@@ -46,6 +46,7 @@ public final class Repl {
     private final PromptLineReader reader;
     private final Supplier<List<StatusSource>> statusSources;
     private boolean tooLong;
+    private boolean failed;
 
     /**
      * @param runner runs a command line in {@code shell}
@@ -131,12 +132,13 @@ public final class Repl {
         }
     }
 
-    /** Returns when the user exits or the connection closes. */
-    public void run() {
+    /** Runs until the user exits or the connection closes. Returns whether all input has run and succeeded. */
+    public boolean run() {
         try (PromptStatus status = new PromptStatus(statusSources, session, reader)) {
             status.printBanner();
             readCommands(status);
         }
+        return !failed;
     }
 
     private void readCommands(PromptStatus status) {
@@ -146,10 +148,12 @@ public final class Repl {
                 String line = status.whileShown(() -> reader.readLine(PROMPT));
                 if (tooLong) {
                     // Never run a truncated command.
+                    failed = true;
                     session.err()
                             .print("Error: the line is too long to type (at most " + MAX_TYPED_LENGTH
                                     + " characters; put longer ones in a file)\n");
                 } else if (TerminalInput.hasPastedValue(line)) {
+                    failed = true;
                     session.err()
                             .print("Error: nothing has run, because the lines after a command may be its input"
                                     + " (run the command first, and then paste the input)\n");
@@ -159,6 +163,7 @@ public final class Repl {
             } catch (UserInterruptException e) {
                 LOG.trace("input cancelled");
             } catch (EndOfFileException | IOError e) {
+                failed |= reader.getBuffer().length() > 0;
                 return;
             }
         }
@@ -173,10 +178,13 @@ public final class Repl {
             thread.interrupt();
         });
         try {
-            if (runner.run(line) != 0 && TerminalInput.readsTerminal(line)) {
+            int status = runner.run(line);
+            failed |= status != 0;
+            if (status != 0 && TerminalInput.readsTerminal(line)) {
                 discardPendingInput();
             }
         } catch (InterruptedException e) {
+            failed = true;
             session.err().print(StillRunning.message(e) + "\n");
         } finally {
             terminal.handle(Terminal.Signal.INT, savedHandler);

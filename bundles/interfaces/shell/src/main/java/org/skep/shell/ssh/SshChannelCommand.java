@@ -1,5 +1,6 @@
 package org.skep.shell.ssh;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -76,7 +77,8 @@ final class SshChannelCommand implements Command {
         this.users = users;
         this.audit = audit;
         this.historyDirectory = historyDirectory;
-        this.line = line;
+        // "plink -m FILE" sends a file as the command.
+        this.line = line.map(text -> text.endsWith("\r\n") ? text.replace("\r\n", "\n") : text);
         this.http = http;
         this.onEnd = onEnd;
     }
@@ -163,18 +165,9 @@ final class SshChannelCommand implements Command {
         try {
             SessionIdentity identity = SshAuthenticator.identity(connection, users);
             Map<String, String> variables = ClientEnvironment.of(environment.getEnv());
-            Optional<RemoteTerminal> terminal = SshPty.isRequested(environment)
-                    ? Optional.of(SshPty.open(environment, in, coalescedOutput.out()))
-                    : Optional.empty();
-            try {
-                status = terminal.isPresent()
-                        ? runOnTerminal(terminal.get(), identity, variables, connection)
-                        : runWithoutTerminal(identity, variables, environment, connection);
-            } finally {
-                if (terminal.isPresent()) {
-                    terminal.get().close();
-                }
-            }
+            status = SshPty.isRequested(environment)
+                    ? runWithTerminal(identity, variables, environment, connection)
+                    : runWithoutTerminal(identity, variables, environment, connection);
         } catch (IOException | RuntimeException | LinkageError e) {
             LOG.error("an SSH channel of {} failed", connection.getUsername(), e);
         } finally {
@@ -227,6 +220,21 @@ final class SshChannelCommand implements Command {
         return runCommand(line.orElse("source -"), connection);
     }
 
+    private int runWithTerminal(
+            SessionIdentity identity, Map<String, String> variables, Environment environment, ServerSession connection)
+            throws IOException {
+        try (ScriptDetector input = new ScriptDetector(in);
+                RemoteTerminal terminal =
+                        SshPty.open(environment, line.isPresent() ? in : input, coalescedOutput.out())) {
+            int status = runOnTerminal(terminal, identity, variables, connection);
+            if (input.file().isEmpty() || destroyed) {
+                return line.isPresent() || input.isScripted() ? status : 0;
+            }
+            in = new ByteArrayInputStream(input.file().get());
+        }
+        return runWithoutTerminal(identity, variables, environment, connection);
+    }
+
     private int runOnTerminal(
             RemoteTerminal remote, SessionIdentity identity, Map<String, String> variables, ServerSession connection) {
         Terminal terminal = remote.terminal();
@@ -244,11 +252,12 @@ final class SshChannelCommand implements Command {
             return runCommand(line.get(), connection);
         }
         Path history = historyDirectory.resolve(users.historyName(identity.user(), identity.key()));
-        new Repl(shell, text -> runWithoutIdleTimeout(text, connection), terminal, session, history).run();
+        boolean succeeded =
+                new Repl(shell, text -> runWithoutIdleTimeout(text, connection), terminal, session, history).run();
         if (serverStopping) {
             output.print("\nskepd or its shell is stopping. Tasks keep running.\n");
         }
-        return 0;
+        return succeeded ? 0 : Shell.FAILED;
     }
 
     private int runCommand(String text, ServerSession connection) {
