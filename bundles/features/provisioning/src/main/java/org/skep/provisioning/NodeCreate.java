@@ -14,6 +14,7 @@ import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StandardInput;
 import org.skep.api.command.TimeoutOption;
 import org.skep.api.command.Validatable;
 import org.skep.api.node.NodeConfig;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = "Install Skep on hosts over SSH and join them to the swarm; run it again to repair a host")
+@StandardInput(StandardInput.Kind.SECRET)
 public final class NodeCreate implements ShellCommand, Validatable {
 
     /** The values of {@code --runtime}. */

@@ -9,6 +9,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.StandardInput;
 import org.skep.api.command.Validatable;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Spec;
 @Needs(Permission.MANAGE_SECRETS)
 @StackScoped
 @Command(name = "create", description = "Create a secret from a file or STDIN")
+@StandardInput(StandardInput.Kind.SECRET)
 public final class SecretCreate implements ShellCommand, Validatable {
 
     private static final String UNSUPPORTED_DRIVER_FLAG = "--driver -d";

@@ -10,6 +10,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.StandardInput;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Parameters;
 @Needs(Permission.MANAGE_SECRETS)
 @StackScoped
 @Command(name = "update", description = "Update a secret and the services that use it")
+@StandardInput(StandardInput.Kind.SECRET)
 public final class SecretUpdate implements ShellCommand {
 
     @Parameters(

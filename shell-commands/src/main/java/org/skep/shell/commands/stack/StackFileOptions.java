@@ -2,6 +2,7 @@ package org.skep.shell.commands.stack;
 
 import java.util.List;
 import org.skep.api.command.Session;
+import org.skep.api.command.StandardInput;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.compose.ArchivedFiles;
 import org.skep.compose.Dialect;
@@ -10,6 +11,7 @@ import org.skep.compose.reader.ComposeReader.Joined;
 import picocli.CommandLine.Option;
 
 /** The options that select the Compose files of a stack. */
+@StandardInput(StandardInput.Kind.SCRIPT)
 public final class StackFileOptions {
 
     @Option(

@@ -2,11 +2,13 @@ package org.skep.shell.commands.swarm;
 
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
+import org.skep.api.command.StandardInput;
 import org.skep.shell.commands.TextFile;
 import org.skep.store.backup.Passphrase;
 import picocli.CommandLine.Option;
 
 /** Mixin for {@code --passphrase-file}. A backup's passphrase is never accepted as an argument. */
+@StandardInput(StandardInput.Kind.SECRET)
 public final class PassphraseOption {
 
     private static final int MAX_FILE_SIZE = 4096;

@@ -12,6 +12,7 @@ import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StandardInput;
 import org.skep.api.command.TimeoutOption;
 import org.skep.api.command.Validatable;
 import org.skep.control.Clusters;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Spec;
 @CommandName("swarm ca")
 @Needs(Permission.MANAGE_SWARM)
 @Command(name = "ca", description = "Display and rotate the root CA")
+@StandardInput(StandardInput.Kind.SECRET)
 public final class SwarmCa implements ShellCommand, Validatable {
 
     private static final String[] UNSUPPORTED_FLAGS = {"--external-ca"};

@@ -16,6 +16,7 @@ import org.skep.api.command.RunsProgram;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
+import org.skep.api.command.StandardInput;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Parameters;
 @OptionsFirst
 @RunsProgram
 @Command(name = "exec", description = "Execute a command in a running task")
+@StandardInput(StandardInput.Kind.SCRIPT)
 public final class TaskExec implements ShellCommand {
 
     @Option(

@@ -13,6 +13,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StandardInput;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.shell.users.User;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "add",
         description = {"Add a user to the swarm", "Users log in with a public key."})
+@StandardInput(StandardInput.Kind.SECRET)
 public final class UserAdd implements ShellCommand {
 
     @Option(

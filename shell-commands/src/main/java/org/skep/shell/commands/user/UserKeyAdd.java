@@ -11,6 +11,7 @@ import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.command.StandardInput;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import picocli.CommandLine.Command;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Parameters;
 @CommandName("user key add")
 @Needs(Permission.MANAGE_USERS)
 @Command(name = "add", description = "Add a public key to a user")
+@StandardInput(StandardInput.Kind.SECRET)
 public final class UserKeyAdd implements ShellCommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "User name", completionCandidates = UserNames.class)

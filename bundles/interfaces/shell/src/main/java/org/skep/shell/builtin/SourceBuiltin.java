@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Secret;
+import org.skep.api.command.StandardInput;
 import org.skep.api.file.IoReasons;
 import org.skep.shell.line.BatchReader;
 import org.skep.shell.line.InlineInput;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code source FILE}: runs the commands in a file and stops at the first failure. */
 @Command(name = "source", description = "Run the commands in a file")
+@StandardInput(StandardInput.Kind.SCRIPT)
 final class SourceBuiltin implements Builtin {
 
     private static final int MAX_ERRORS = 1_000;

@@ -1,5 +1,7 @@
 package org.skep.shell.line;
 
+import java.util.Optional;
+
 /**
  * The operator of a here-document, such as {@code <<EOF}. The lines after the command, up to the delimiter, are the
  * command's standard input.
@@ -27,6 +29,7 @@ public record HereDocument(String delimiter, boolean literal, boolean stripsTabs
      *
      * @param start the offset of the first line in the text
      * @param end the offset of the delimiter's line
+     * @param unreplaced see {@link ShellWord}
      */
-    public record Body(String text, int start, int end) {}
+    public record Body(String text, int start, int end, Optional<String> unreplaced) {}
 }

@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
  *
  * @param condition when to run the pipeline, depending on the exit status of the previous one
  * @param stages the words of each command; neither list is empty
- * @param input the here-document that the first command reads
+ * @param document the here-document that the first command reads
  */
-public record Pipeline(Condition condition, List<List<ShellWord>> stages, Optional<String> input) {
+public record Pipeline(Condition condition, List<List<ShellWord>> stages, Optional<HereDocument.Body> document) {
 
     /** Program names that users type from habit, and prompts that are pasted along with a command. */
     private static final Set<String> IGNORED_PREFIXES = Set.of("docker", "skep", "swarmctl", "sudo", "$", "swarm>");
@@ -54,6 +54,10 @@ public record Pipeline(Condition condition, List<List<ShellWord>> stages, Option
                 .map(words ->
                         words.stream().map(word -> ShellLine.quote(word.text())).collect(Collectors.joining(" ")))
                 .collect(Collectors.joining(" | "));
+    }
+
+    public Optional<String> input() {
+        return document.map(HereDocument.Body::text);
     }
 
     public int start() {

@@ -19,7 +19,7 @@ import org.skep.shell.line.ShellLine.Token;
  */
 final class ShellLexer {
 
-    private static final String SPECIAL = "\n'\"\\;|&#<>";
+    private static final String SPECIAL = "\n'\"\\;|&#<>$`";
 
     /** A backslash followed only by white space. */
     private static final Pattern CONTINUATION = Pattern.compile("\\\\[ \t\r]*+(?=\n|\\z)");
@@ -153,12 +153,14 @@ final class ShellLexer {
             String line = text.substring(lineStart, text.charAt(position - 1) == '\r' ? position - 1 : position);
             if (document.endsAt(line)) {
                 String lines = body.toString();
-                return new HereDocument.Body(document.literal() ? lines : variables.replace(lines), start, lineStart);
+                return document.literal()
+                        ? new HereDocument.Body(lines, start, lineStart, Optional.empty())
+                        : new WordBuilder(variables).expandAll(lines).buildBody(start, lineStart);
             }
             body.append(document.unindent(line)).append('\n');
         }
         report(ShellLine.UNCLOSED, "the here-document has no end", "add a line with only " + document.delimiter());
-        return new HereDocument.Body(body.toString(), start, position);
+        return new HereDocument.Body(body.toString(), start, position, Optional.empty());
     }
 
     /**
@@ -181,27 +183,27 @@ final class ShellLexer {
     private ShellWord readWord(Variables values) {
         int start = position;
         wordHasTemplate = false;
-        StringBuilder word = new StringBuilder();
+        WordBuilder word = new WordBuilder(values);
         while (!isEndOfWord()) {
             if (skip("'")) {
                 readSingleQuoted(word);
             } else if (skip("\"")) {
-                readDoubleQuoted(word, values);
+                readDoubleQuoted(word);
             } else if (isAt("\\")) {
                 readEscape(word);
             } else if (isAt("{{")) {
-                readTemplateAction(word, values);
+                readTemplateAction(word);
             } else {
                 // A single '&' stays in its word, so that a password with that character is masked completely.
                 if (isAt("&")) {
                     reportAmpersand();
                 }
-                position = values.append(text, position, word);
+                position = word.expand(text, position);
             }
         }
         String raw = text.substring(start, position);
         error = error.or(() -> PastedTextCheck.findError(raw));
-        return new ShellWord(word.toString(), start, position, raw.contentEquals(word));
+        return word.build(raw, start);
     }
 
     private boolean isEndOfWord() {
@@ -212,13 +214,13 @@ final class ShellLexer {
                 || isAt("<<");
     }
 
-    private void readSingleQuoted(StringBuilder word) {
+    private void readSingleQuoted(WordBuilder word) {
         while (isInQuote("'")) {
             word.append(text.charAt(position++));
         }
     }
 
-    private void readDoubleQuoted(StringBuilder word, Variables values) {
+    private void readDoubleQuoted(WordBuilder word) {
         while (isInQuote("\"")) {
             if (isAt("\\\"") || isAt("\\\\")) {
                 word.append(text.charAt(position + 1));
@@ -227,7 +229,7 @@ final class ShellLexer {
                 position++;
                 skipLineBreak();
             } else {
-                position = values.append(text, position, word);
+                position = word.expand(text, position);
             }
         }
     }
@@ -241,7 +243,7 @@ final class ShellLexer {
         return !skip(quote);
     }
 
-    private void readEscape(StringBuilder word) {
+    private void readEscape(WordBuilder word) {
         if (skipContinuation()) {
             return;
         }
@@ -276,7 +278,7 @@ final class ShellLexer {
      * Reads a template action such as <code>{{json .Name}}</code> as one unit, including spaces and operators, because
      * a command that is sent over SSH has lost its quotes.
      */
-    private void readTemplateAction(StringBuilder word, Variables values) {
+    private void readTemplateAction(WordBuilder word) {
         wordHasTemplate = true;
         String action = TEMPLATE_ACTION
                 .matcher(text)
@@ -285,7 +287,7 @@ final class ShellLexer {
                 .findFirst()
                 .orElseThrow()
                 .group();
-        word.append(values.replace(action));
+        word.expandAll(action);
         position += action.length();
     }
 

@@ -83,7 +83,7 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
         Condition condition = Condition.ALWAYS;
         List<List<ShellWord>> stages = new ArrayList<>();
         List<ShellWord> words = new ArrayList<>();
-        Optional<String> input = Optional.empty();
+        Optional<HereDocument.Body> input = Optional.empty();
         String operator = ";";
         for (Token token : lexer.tokens()) {
             if (token.word() != null) {
@@ -94,7 +94,7 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
                 require(
                         lenient || !words.isEmpty() && stages.isEmpty() && input.isEmpty(),
                         "a here-document must follow the first command of a pipeline, and only once");
-                input = Optional.of(lexer.bodies().get(token.document()).text());
+                input = Optional.of(lexer.bodies().get(token.document()));
                 continue;
             }
             if (!SEPARATORS.contains(token.operator()) || !SEPARATORS.contains(operator)) {

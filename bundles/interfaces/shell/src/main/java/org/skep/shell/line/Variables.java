@@ -68,16 +68,6 @@ public record Variables(Map<String, String> values) {
                 .sum();
     }
 
-    /** Replaces the references in a text that has no quotes. */
-    String replace(String text) {
-        StringBuilder result = new StringBuilder();
-        int position = 0;
-        while (position < text.length()) {
-            position = append(text, position, result);
-        }
-        return result.toString();
-    }
-
     /** Appends the character or the variable at the position, and returns the position that follows. */
     int append(CharSequence text, int position, StringBuilder result) {
         if (!values.isEmpty()

@@ -200,10 +200,12 @@ public final class Shell implements Interpreter {
     private PreparedPipeline prepare(Pipeline pipeline, ShellSession session) {
         CommandIndex index = commandIndex();
         PreparedPipeline prepared = new PreparedPipeline();
+        UnreplacedTextCheck unreplaced = new UnreplacedTextCheck(pipeline);
         try {
             for (List<ShellWord> stage : pipeline.stages()) {
-                prepared.add(prepare(EchoBuiltin.markText(stage), index, session));
+                prepared.add(prepare(stage, index, session, unreplaced));
             }
+            unreplaced.warnings().forEach(warning -> session.err().print("Warning: " + warning + "\n"));
             return prepared;
         } catch (RuntimeException | Error e) {
             prepared.close();
@@ -211,7 +213,9 @@ public final class Shell implements Interpreter {
         }
     }
 
-    private PreparedStage prepare(List<String> typed, CommandIndex index, ShellSession session) {
+    private PreparedStage prepare(
+            List<ShellWord> stage, CommandIndex index, ShellSession session, UnreplacedTextCheck unreplaced) {
+        List<String> typed = EchoBuiltin.markText(stage);
         List<String> words = typed.subList(Pipeline.countIgnoredWords(typed), typed.size());
         if (words.equals(List.of("--version")) || words.equals(List.of("-v"))) {
             words = VERSION_COMMAND;
@@ -230,6 +234,8 @@ public final class Shell implements Interpreter {
                 arguments = ArgumentParser.expandNumericFlags(model, arguments);
             }
             CommandLine.ParseResult parsed = ArgumentParser.parse(model, arguments);
+            ParsedArguments received = new ParsedArguments(stage, model, parsed);
+            unreplaced.check(received);
             Object command =
                     parsed.isUsageHelpRequested() ? new HelpText(model.usage(session.width())) : lease.command();
             return new PreparedStage(entry.name(), command, new NameSuggestions(parsed.matchedArgs()), lease::close);

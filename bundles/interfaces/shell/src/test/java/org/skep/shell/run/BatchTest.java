@@ -201,6 +201,49 @@ class BatchTest {
         assertThat(batch("--var V=1", "echo a\nexit\n" + line)).isEqualTo(new Result(0, "a\n", ""));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo -n ${TOKEN} | swarm join --token -",
+                "echo \"$(pass show hunter2)\" | swarm join --token -",
+                "swarm join --token - <<EOF\n$TOKEN\nEOF",
+                "swarm join --token `pwgen`",
+                "swarm join -ta$hunter2",
+                "service create -e DB_PASSWORD=$X image",
+                "service create --env=URL=postgres://app:${X}@db image"
+            })
+    void unreplacedTextIsNoSecret(String line) throws InterruptedException {
+        assertThat(List.of(batch("", line), batch("--check", line), session.run(line)))
+                .allSatisfy(result -> {
+                    assertThat(result.status()).isEqualTo(2);
+                    assertThat(result.out()).isEmpty();
+                    assertThat(result.err())
+                            .contains("is not replaced", "single quotes")
+                            .doesNotContain("hunter2");
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node promote $NODE", "service create $IMAGE", "size - <<EOF\n${A}\nEOF", "echo `a`"})
+    void otherUnreplacedTextGetsAWarning(String line) throws InterruptedException {
+        assertThat(List.of(batch("", line), batch("--check", line))).allSatisfy(result -> {
+            assertThat(result.status()).isZero();
+            assertThat(result.err()).startsWith("Warning: ").contains("is not replaced");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "swarm join --token '$A'\\$B${V}5$",
+                "swarm join --token - <<'EOF'\n$A\nEOF",
+                "service create image sh -c \"PASSWORD=$A run\"",
+                "node ls --format \"{{$.ID}}{{$a := .ID}}\""
+            })
+    void quotedTextAndCommandsOfTasksGetNoWarning(String line) throws InterruptedException {
+        assertThat(batch("--var 'V=$C'", line).err()).isEmpty();
+    }
+
     @Test
     void auditLogHasTheValuesThatWereUsed() throws InterruptedException {
         batch("--var NODE=alpha", "node inspect ${NODE}");

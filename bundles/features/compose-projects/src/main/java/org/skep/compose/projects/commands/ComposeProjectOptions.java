@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
+import org.skep.api.command.StandardInput;
 import org.skep.api.swarm.ServiceOption;
 import org.skep.compose.Dialect;
 import org.skep.compose.Problem;
@@ -15,6 +16,7 @@ import org.skep.shell.commands.stack.SessionProjectReader;
 import picocli.CommandLine.Option;
 
 /** The Docker Compose options that select a project. The shell also accepts them before the subcommand. */
+@StandardInput(StandardInput.Kind.SCRIPT)
 public final class ComposeProjectOptions {
 
     @Option(

@@ -1,0 +1,38 @@
+package org.skep.shell.run;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.skep.shell.builtin.Builtin;
+import org.skep.shell.command.CommandModel;
+import org.skep.shell.line.ShellWord;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.ParseResult;
+
+/** The words of a command, with the options and parameters that have received the words. */
+record ParsedArguments(List<ShellWord> words, CommandModel model, ParseResult parsed) {
+
+    /** Returns the words without those of a task's command, which follows the first parameter. */
+    List<ShellWord> ownWords() {
+        int parameters = parsed.matchedPositionalsSet().stream()
+                .mapToInt(parameter -> parameter.originalStringValues().size())
+                .sum();
+        return startsProgram() && parameters > 0 ? words.subList(0, words.size() - parameters + 1) : words;
+    }
+
+    boolean startsProgram() {
+        return model.line().isStopAtPositional() && !(model.command() instanceof Builtin);
+    }
+
+    Stream<ArgSpec> arguments() {
+        return Stream.concat(parsed.matchedOptionsSet().stream(), parsed.matchedPositionalsSet().stream());
+    }
+
+    /** Returns the arguments whose value is the word, or is attached to a flag in the word. */
+    Stream<ArgSpec> receivers(ShellWord word) {
+        return arguments().filter(argument -> argument.originalStringValues().stream()
+                .anyMatch(value -> word.text().equals(value)
+                        || word.text().startsWith("-")
+                                && !value.isEmpty()
+                                && word.text().endsWith(value)));
+    }
+}
