@@ -1,6 +1,7 @@
 package org.skep.shell.line;
 
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * One word of a line, without its quotes.
@@ -9,10 +10,12 @@ import java.util.Optional;
  * @param end the offset after the word's last character
  * @param literal whether the word was written without quotes, escapes and variables
  * @param unreplaced describes the first variable or command substitution that has stayed as text, outside single quotes
+ * @param valueStart the offset in the word of the first variable's value
  */
-public record ShellWord(String text, int start, int end, boolean literal, Optional<String> unreplaced) {
+public record ShellWord(
+        String text, int start, int end, boolean literal, Optional<String> unreplaced, OptionalInt valueStart) {
 
     public ShellWord(String text, int start, int end) {
-        this(text, start, end, end - start == text.length(), Optional.empty());
+        this(text, start, end, end - start == text.length(), Optional.empty(), OptionalInt.empty());
     }
 }

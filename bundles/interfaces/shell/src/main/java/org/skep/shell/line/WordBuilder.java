@@ -2,6 +2,7 @@ package org.skep.shell.line;
 
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -12,6 +13,7 @@ final class WordBuilder {
 
     private final Variables variables;
     private final StringBuilder text = new StringBuilder();
+    private OptionalInt valueStart = OptionalInt.empty();
     private Optional<String> unreplaced = Optional.empty();
 
     WordBuilder(Variables variables) {
@@ -25,7 +27,11 @@ final class WordBuilder {
     /** Appends the character or the variable at the position, and returns the position that follows. */
     int expand(CharSequence source, int position) {
         char first = source.charAt(position);
+        int length = text.length();
         int next = variables.append(source, position, text);
+        if (first == '$' && next > position + 1 && text.length() > length && valueStart.isEmpty()) {
+            valueStart = OptionalInt.of(length);
+        }
         if (next == position + 1 && unreplaced.isEmpty() && (first == '$' || first == '`')) {
             Matcher reference = REFERENCE.matcher(source).region(position, source.length());
             if (reference.lookingAt()) {
@@ -46,7 +52,8 @@ final class WordBuilder {
     }
 
     ShellWord build(String raw, int start) {
-        return new ShellWord(text.toString(), start, start + raw.length(), raw.contentEquals(text), unreplaced);
+        return new ShellWord(
+                text.toString(), start, start + raw.length(), raw.contentEquals(text), unreplaced, valueStart);
     }
 
     HereDocument.Body buildBody(int start, int end) {

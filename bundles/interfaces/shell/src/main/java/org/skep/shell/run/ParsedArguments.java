@@ -19,7 +19,7 @@ record ParsedArguments(List<ShellWord> words, CommandModel model, ParseResult pa
         return startsProgram() && parameters > 0 ? words.subList(0, words.size() - parameters + 1) : words;
     }
 
-    boolean startsProgram() {
+    private boolean startsProgram() {
         return model.line().isStopAtPositional() && !(model.command() instanceof Builtin);
     }
 

@@ -235,6 +235,7 @@ public final class Shell implements Interpreter {
             }
             CommandLine.ParseResult parsed = ArgumentParser.parse(model, arguments);
             ParsedArguments received = new ParsedArguments(stage, model, parsed);
+            new ValueFlagCheck(received).run();
             unreplaced.check(received);
             Object command =
                     parsed.isUsageHelpRequested() ? new HelpText(model.usage(session.width())) : lease.command();

@@ -244,6 +244,28 @@ class BatchTest {
         assertThat(batch("--var 'V=$C'", line).err()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-d, service create ${V} image",
+        "-d, service create \"${V}\" image program -d",
+        "detach, service create --${V} image",
+        "--name=x, service create ${V} image",
+        "--help, node promote ${V}",
+        "-d, watch -c 1 service create ${V} image"
+    })
+    void valueIsNoFlag(String value, String line) throws InterruptedException {
+        assertThat(batch("--var V=" + value, line).err()).contains("cannot be a flag");
+        assertThat(session.commands.calls).isEmpty();
+    }
+
+    @Test
+    void valueMayStartWithADash() throws InterruptedException {
+        batch(
+                "--var V=-x --var N=1",
+                "service create --name ${V} --env=${V} -e${V} image ${V} | tail -${N}\nnode promote -- ${V}");
+        assertThat(session.commands.calls).containsExactly("create -x 1 replicated false image [-x]", "promote [-x]");
+    }
+
     @Test
     void auditLogHasTheValuesThatWereUsed() throws InterruptedException {
         batch("--var NODE=alpha", "node inspect ${NODE}");
