@@ -19,8 +19,8 @@ while (@command && $command[0] =~ /^-./s) {
     last if $flag eq '--';
     if ($flag =~ /^(?:-e|--echo|--keep-going)$/) {
         push @batch, $flag;
-    } elsif ($flag eq '--check' || $flag =~ /^--var=./s || $flag eq '--var' && @command) {
-        push @batch, $flag eq '--var' ? "--var=" . shift @command : $flag;
+    } elsif ($flag eq '--check' || $flag =~ /^--var(?:-file)?=./s || $flag =~ /^--var(?:-file)?$/ && @command) {
+        push @batch, $flag =~ /^--var(?:-file)?$/ ? "$flag=" . shift @command : $flag;
         $batch_only = 1;
     } elsif ($flag =~ /^(--state-dir|--file)(?:=(.*))?$/s || $flag =~ /^(-f)(.+)?$/s) {
         $value{$1 eq '-f' ? '--file' : $1} = $2 // shift(@command) // '';

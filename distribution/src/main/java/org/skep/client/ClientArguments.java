@@ -33,6 +33,8 @@ record ClientArguments(
               -e, --echo            Print each command of a batch before it runs
                   --keep-going      Continue a batch after a command fails
                   --var=NAME=VALUE  Replace ${NAME} in a batch (repeatable)
+                  --var=NAME        The same, with the value from the environment
+                  --var-file=FILE   Read variables from an env file (repeatable)
                   --check           Report the errors of a batch, and run nothing
                   --help            Show this help and exit; 'skep help' shows the commands
                   --version         Show the client's version and exit
@@ -54,7 +56,7 @@ record ClientArguments(
                 case "--help" -> help = true;
                 case "--version" -> version = true;
                 case "--keep-going", "-e", "--echo", "--check" -> batchFlags.add(flag);
-                case "--var" -> batchFlags.add("--var=" + reader.value(flag));
+                case "--var", "--var-file" -> batchFlags.add(flag + "=" + reader.value(flag));
                 case "--state-dir" -> stateDir = Optional.of(Path.of(reader.value(flag)));
                 case "-f", "--file" -> file = Optional.of(reader.value(flag));
                 default -> throw ClientException.usage("unknown flag '" + flag + "'");
@@ -70,7 +72,7 @@ record ClientArguments(
 
     /** Rejects the flags that would be ignored with harm if there is no batch. */
     void requireNoBatchFlags() {
-        if (batchFlags.stream().anyMatch(flag -> flag.equals("--check") || flag.startsWith("--var="))) {
+        if (batchFlags.stream().anyMatch(flag -> flag.equals("--check") || flag.startsWith("--var"))) {
             throw ClientException.usage("--check and --var apply only to a batch: add -f FILE");
         }
     }

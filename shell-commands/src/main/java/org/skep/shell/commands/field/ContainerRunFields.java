@@ -14,9 +14,9 @@ import org.skep.protocol.Driver;
 import org.skep.protocol.ImageName;
 import org.skep.protocol.RegistryLogins;
 import org.skep.shell.commands.field.ServiceSetting.PrettyLine;
-import org.skep.shell.commands.value.EnvFile;
 import org.skep.shell.commands.value.EnvVar;
 import org.skep.shell.commands.value.KeyValue;
+import org.skep.shell.model.EnvFile;
 
 /** The service settings for the name, image, command, user, environment, labels and logging. */
 final class ContainerRunFields {

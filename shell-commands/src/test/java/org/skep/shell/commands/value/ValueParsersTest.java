@@ -17,6 +17,7 @@ import org.skep.protocol.Mount;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.PortConfig;
 import org.skep.shell.commands.testing.FakeSession;
+import org.skep.shell.model.EnvFile;
 
 class ValueParsersTest {
 

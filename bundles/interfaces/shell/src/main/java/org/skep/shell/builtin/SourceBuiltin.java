@@ -19,6 +19,7 @@ import org.skep.shell.line.InlineInput;
 import org.skep.shell.line.ScriptInput;
 import org.skep.shell.line.ShellLine;
 import org.skep.shell.line.Variables;
+import org.skep.shell.model.EnvFile;
 import org.skep.shell.session.ShellSession;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,9 +43,12 @@ final class SourceBuiltin implements Builtin {
     @Secret
     @Option(
             names = "--var",
-            paramLabel = "NAME=VALUE",
-            description = "Replace the variable NAME in the file (repeatable)")
+            paramLabel = "NAME[=VALUE]",
+            description = "Replace the variable NAME in the file; the default value is the client's (repeatable)")
     private List<String> assignments = List.of();
+
+    @Option(names = "--var-file", paramLabel = "FILE", description = "Read variables from an env file (repeatable)")
+    private List<String> variableFiles = List.of();
 
     @Option(names = "--check", description = "Report errors in syntax, commands and flags, and run nothing")
     private boolean check;
@@ -65,7 +69,7 @@ final class SourceBuiltin implements Builtin {
             session.err().flush();
             return errors.isEmpty() ? 0 : Interpreter.USAGE_ERROR;
         }
-        Variables variables = Variables.parse(assignments);
+        Variables variables = variables(session);
         // The script is read from standard input, so its commands must not consume that input.
         ShellSession scriptSession = file.equals("-") ? session.withoutInput() : session;
         AtomicInteger worstStatus = new AtomicInteger();
@@ -90,7 +94,7 @@ final class SourceBuiltin implements Builtin {
 
     @Override
     public List<String> check(ShellSession session, Interpreter shell) throws InterruptedException {
-        Variables variables = Variables.parse(assignments);
+        Variables variables = variables(session);
         List<String> errors = new ArrayList<>();
         forEachCommand(session, Optional.empty(), command -> {
             List<String> found = shell.check(command.text(), variables, session.withoutInput());
@@ -102,6 +106,18 @@ final class SourceBuiltin implements Builtin {
             return false;
         });
         return errors;
+    }
+
+    private Variables variables(ShellSession session) {
+        if (file.equals("-") && variableFiles.contains("-")) {
+            throw SkepException.user(
+                    ShellLine.INVALID, "--var-file and the batch cannot both be standard input", "use --var NAME");
+        }
+        List<String> all = new ArrayList<>();
+        variableFiles.forEach(name ->
+                all.addAll(EnvFile.parse(name, session.readHidden(name, EnvFile.MAX_SIZE), session::environment)));
+        all.addAll(assignments);
+        return Variables.parse(all, session.environment());
     }
 
     private interface CommandHandler {

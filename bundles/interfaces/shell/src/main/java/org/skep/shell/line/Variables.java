@@ -19,17 +19,24 @@ public record Variables(Map<String, String> values) {
         values = Map.copyOf(values);
     }
 
-    /** Parses {@code NAME=VALUE} arguments. The last value of a name applies. */
-    public static Variables parse(List<String> assignments) {
+    /** Parses {@code NAME[=VALUE]} arguments. The last value of a name applies. */
+    public static Variables parse(List<String> assignments, Map<String, String> environment) {
         Map<String, String> values = new HashMap<>();
         for (String assignment : assignments) {
             String[] parts = assignment.split("=", 2);
-            if (parts.length < 2 || !parts[0].matches(NAME)) {
+            if (!parts[0].matches(NAME)) {
                 // The argument may be a secret.
                 throw ShellLine.syntaxError(
-                        "--var requires NAME=VALUE", "a name has letters, digits and '_', and starts with no digit");
+                        "--var requires NAME or NAME=VALUE",
+                        "a name has letters, digits and '_', and starts with no digit");
             }
-            values.put(parts[0], parts[1]);
+            String value = parts.length == 2 ? parts[1] : environment.get(parts[0]);
+            if (value == null) {
+                throw ShellLine.syntaxError(
+                        "--var: " + parts[0] + " is not set in the client's environment",
+                        "export the variable; with ssh, add -o SendEnv=" + parts[0]);
+            }
+            values.put(parts[0], value);
         }
         return new Variables(values);
     }

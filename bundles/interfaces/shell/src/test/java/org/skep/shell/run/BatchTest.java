@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -264,6 +265,15 @@ class BatchTest {
                 "--var V=-x --var N=1",
                 "service create --name ${V} --env=${V} -e${V} image ${V} | tail -${N}\nnode promote -- ${V}");
         assertThat(session.commands.calls).containsExactly("create -x 1 replicated false image [-x]", "promote [-x]");
+    }
+
+    @Test
+    void valuesComeFromTheEnvironmentAndFromFiles(@TempDir Path directory) throws Exception {
+        Path file =
+                Files.writeString(directory.resolve("env"), "# values\r\nA=old\r\nB=b 'c\r\n", StandardCharsets.UTF_16);
+        session.with(Map.of("A", "a\\;"));
+        assertThat(batch("--var A --var-file " + file, "echo ${A} ${B}").out()).isEqualTo("a\\; b 'c\n");
+        assertThat(batch("--var C", "echo a").err()).contains("C is not set", "SendEnv=C");
     }
 
     @Test

@@ -1,4 +1,4 @@
-package org.skep.shell.commands.value;
+package org.skep.shell.model;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +7,7 @@ import java.util.function.Function;
 import org.skep.api.SkepException;
 import org.skep.api.file.TextException;
 import org.skep.api.file.TextLines;
+import org.skep.protocol.value.ValueException;
 
 /**
  * Parses a file with one environment variable per line. {@code #} starts a comment line, and a bare name takes its
@@ -40,7 +41,7 @@ public final class EnvFile {
                 throw invalid(file, "line " + lineNumber + " has no variable name");
             }
             if (name.chars().anyMatch(c -> Character.isWhitespace(c) || Character.isISOControl(c))) {
-                throw invalid(file, "line " + lineNumber + ": '" + ValueErrors.printable(name) + "' has white space");
+                throw invalid(file, "line " + lineNumber + ": '" + ValueException.shown(name) + "' has white space");
             }
             if (equals >= 0) {
                 variables.add(line);
@@ -54,7 +55,7 @@ public final class EnvFile {
     private static SkepException invalid(String file, String reason) {
         return SkepException.user(
                 "BAD_ENV_FILE",
-                "'" + ValueErrors.printable(file) + "' is not an environment file: " + reason,
+                "'" + ValueException.shown(file) + "' is not an environment file: " + reason,
                 "use KEY=VALUE lines");
     }
 }
