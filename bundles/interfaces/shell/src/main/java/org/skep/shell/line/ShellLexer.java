@@ -34,19 +34,22 @@ final class ShellLexer {
     private final Map<HereDocument, HereDocument.Body> bodies = new LinkedHashMap<>();
     private Optional<SkepException> error = Optional.empty();
     private boolean incomplete;
+    private boolean hasCrLf;
     private int position;
     private boolean wordHasTemplate;
 
     /**
      * @param text includes the further lines that the lexer has requested
      * @param incomplete whether the last command requires another line
+     * @param hasCrLf whether a line ends with CRLF outside quotes and here-documents
      */
     record Result(
             String text,
             List<Token> tokens,
             Map<HereDocument, HereDocument.Body> bodies,
             Optional<SkepException> error,
-            boolean incomplete) {}
+            boolean incomplete,
+            boolean hasCrLf) {}
 
     private ShellLexer(String text, Supplier<Optional<String>> nextLine, Variables variables) {
         this.text = new StringBuilder(text);
@@ -68,7 +71,7 @@ final class ShellLexer {
             readToken();
         }
         readBodies();
-        return new Result(text.toString(), tokens, bodies, error, incomplete);
+        return new Result(text.toString(), tokens, bodies, error, incomplete, hasCrLf);
     }
 
     /** Call this only where the command cannot end. Appends the next line if necessary. */
@@ -96,6 +99,7 @@ final class ShellLexer {
         } else if (c == '#') {
             position = endOfLine();
         } else if (c == '\n') {
+            hasCrLf |= position > 0 && text.charAt(position - 1) == '\r';
             if (!requiresCommand()) {
                 tokens.add(new Token(null, "\n", null));
             }
@@ -150,7 +154,7 @@ final class ShellLexer {
         while (hasMore()) {
             int lineStart = ++position;
             position = endOfLine();
-            String line = text.substring(lineStart, text.charAt(position - 1) == '\r' ? position - 1 : position);
+            String line = text.substring(lineStart, position);
             if (document.endsAt(line)) {
                 String lines = body.toString();
                 return document.literal()

@@ -168,6 +168,13 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
         return ShellLexer.read(text, Variables.NONE).incomplete();
     }
 
+    /** Converts a script with CRLF line ends. Other commands keep the carriage returns in their quotes. */
+    public static String withLineFeeds(String text) {
+        return text.contains("\r") && ShellLexer.read(text, Variables.NONE).hasCrLf()
+                ? text.replace("\r\n", "\n")
+                : text;
+    }
+
     private static void rejectBinary(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

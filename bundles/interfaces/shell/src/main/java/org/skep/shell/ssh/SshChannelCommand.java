@@ -26,6 +26,7 @@ import org.skep.http.HttpServer;
 import org.skep.shell.audit.Audit;
 import org.skep.shell.channel.ClientEnvironment;
 import org.skep.shell.channel.RemoteTerminal;
+import org.skep.shell.line.ShellLine;
 import org.skep.shell.repl.Repl;
 import org.skep.shell.repl.TerminalPromptReader;
 import org.skep.shell.run.Shell;
@@ -77,8 +78,7 @@ final class SshChannelCommand implements Command {
         this.users = users;
         this.audit = audit;
         this.historyDirectory = historyDirectory;
-        // "plink -m FILE" sends a file as the command.
-        this.line = line.map(text -> text.endsWith("\r\n") ? text.replace("\r\n", "\n") : text);
+        this.line = line;
         this.http = http;
         this.onEnd = onEnd;
     }
@@ -273,7 +273,8 @@ final class SshChannelCommand implements Command {
     private int runWithoutIdleTimeout(String text, ServerSession connection) throws InterruptedException {
         SshIdleTimeout.suspend(connection);
         try {
-            return shell.run(text, session);
+            // "plink -m FILE" sends a file as the command.
+            return shell.run(ShellLine.withLineFeeds(text), session);
         } finally {
             SshIdleTimeout.resume(connection);
         }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 record ScriptGenerator(Random random) {
 
     String script() {
-        return repeat(6, this::line);
+        return repeat(6, this::line) + "words end\n";
     }
 
     private String line() {
