@@ -94,18 +94,13 @@ public final class Repl {
         } else {
             selfInsert.apply();
         }
-        try {
-            NonBlockingReader keys = terminal.reader();
-            while (isPrintable(keys.peek(1))) {
-                int key = keys.read();
-                if (isBufferFull()) {
-                    tooLong = true;
-                } else {
-                    reader.getBuffer().write(key);
-                }
+        while (isPrintable(reader.peekCharacter(1))) {
+            int key = reader.readCharacter();
+            if (isBufferFull()) {
+                tooLong = true;
+            } else {
+                reader.getBuffer().write(key);
             }
-        } catch (IOException e) {
-            throw new IOError(e);
         }
         return true;
     }
