@@ -209,11 +209,12 @@ public final class ServicePlan {
     }
 
     /**
-     * While pre-start steps are unfinished, a slot gets a task only to continue an earlier task's work, or for a run
-     * of a job's previous revision.
+     * While pre-start steps are unfinished, a slot gets a task only to continue an earlier task's work, or to run the previous revision of a job or a global service.
      */
     private boolean waitsForPreStart(SlotKey key) {
-        if (!UpdateHolds.keepsPreviousRevision(service) || TaskFactory.runsRetainedSpec(service)) {
+        if (!UpdateHolds.keepsPreviousRevision(service)
+                || TaskFactory.runsRetainedSpec(service)
+                || service.hasRetainedSpec() && service.getSpec().hasGlobal()) {
             return false;
         }
         Optional<Task> previous = Slot.of(service, view, key).map(Slot::newest);
