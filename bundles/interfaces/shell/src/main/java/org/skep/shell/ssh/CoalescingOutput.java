@@ -176,11 +176,17 @@ final class CoalescingOutput implements AutoCloseable {
 
         @Override
         public void flush() throws IOException {
-            acquireLock();
             try {
-                sendSoon();
-            } finally {
-                lock.unlock();
+                acquireLock();
+                try {
+                    sendSoon();
+                } finally {
+                    lock.unlock();
+                }
+            } catch (InterruptedIOException e) {
+                // PrintStream restores the interrupt after a write, but not after a flush.
+                Thread.currentThread().interrupt();
+                throw e;
             }
         }
 
