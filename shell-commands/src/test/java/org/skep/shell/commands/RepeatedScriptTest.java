@@ -99,11 +99,11 @@ class RepeatedScriptTest {
                 .setMode(0444);
         control.services.add(stored.build());
 
-        assertThat(run(serviceCreate(), "--if-not-exists --name web --secret key app:1"))
+        assertThat(run(serviceCreate(), "-d --if-not-exists --name web --secret key app:1"))
                 .isEqualTo(stored.getId());
         assertThat(session.stderr()).isEmpty();
 
-        run(serviceCreate(), "--if-not-exists --name web --secret key -e TOKEN=hush app:2");
+        run(serviceCreate(), "-d --if-not-exists --name web --secret key -e TOKEN=hush app:2");
         assertThat(session.stderr()).contains("app:2", "TOKEN").doesNotContain("hush");
         assertThat(control.services).containsExactly(stored.build());
     }

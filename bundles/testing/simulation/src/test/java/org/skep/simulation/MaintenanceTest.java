@@ -544,6 +544,15 @@ class MaintenanceTest {
         assertThat(hostsOf("db")).containsExactly("host1");
     }
 
+    @Test
+    void repeatedCreationFailsWhileItsCauseLasts() {
+        String create = "service create --if-not-exists --no-resolve-image --name web web:crash";
+        assertFails(create, "did not converge");
+        assertFails(create, "did not converge");
+        run("service update --no-resolve-image --image web:good web");
+        run(create);
+    }
+
     private void crashFromNowOn(String service) {
         world.hosts.forEach(host -> host.failingServices.add(service));
         world.working(service).get(0).end(1);

@@ -72,7 +72,8 @@ public final class PluginInstall implements ShellCommand {
                 control, session, () -> control.plugins().install(waitOptions.withStartTimeout(named), jar));
     }
 
-    private Outcome keep(SwarmPlugin existing, SwarmPlugin requested, byte[] jar, Session session) {
+    private Outcome keep(SwarmPlugin existing, SwarmPlugin requested, byte[] jar, Session session)
+            throws InterruptedException {
         Differences.NONE
                 .compare("the bundle", existing.getBundle(), requested.getBundle())
                 .compare("the version", existing.getVersion(), requested.getVersion())
@@ -80,6 +81,7 @@ public final class PluginInstall implements ShellCommand {
                         "the file",
                         !existing.getFile().getDigest().endsWith(HexFormat.of().formatHex(Sha256.of(jar))))
                 .warn(session, "plugin " + existing.getName(), "see \"plugin update\"");
+        waitOptions.apply(control, session, () -> existing);
         return Outcome.text(existing.getName() + " " + existing.getVersion() + " is already installed, and runs on "
                 + PluginNodeStatus.formatRunningCount(
                                 PluginNodeStatus.of(existing, control.nodes().list()))

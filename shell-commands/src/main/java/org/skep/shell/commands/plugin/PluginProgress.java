@@ -92,7 +92,8 @@ record PluginProgress(Control control, Session session, SwarmPlugin started, Opt
         String summary = plugin.getName() + " " + plugin.getVersion() + " runs on "
                 + PluginNodeStatus.formatRunningCount(last.statuses()).replace("/", " of ") + " nodes";
         String problems = problems(last);
-        if (plugin.getUpdate().getState() == PluginUpdateStatus.State.ROLLED_BACK) {
+        if (plugin.getUpdate().getState() == PluginUpdateStatus.State.ROLLED_BACK
+                && started.getUpdate().getState() != PluginUpdateStatus.State.ROLLED_BACK) {
             throw SkepException.state(
                     "PLUGIN_ROLLED_BACK",
                     "the update to " + target() + " was rolled back: "

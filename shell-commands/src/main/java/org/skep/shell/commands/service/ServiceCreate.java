@@ -128,7 +128,11 @@ public final class ServiceCreate implements ShellCommand, DynamicFlags, Validata
         if (existing.isPresent()) {
             ServiceDifferences.between(existing.get().getSpec(), draft.build())
                     .warn(session, "service " + name, "see \"service update\"");
-            return Outcome.text(existing.get().getId());
+            return waitOptions.printAndWait(
+                    existing.get().getId(),
+                    new ServiceConvergence(control, clock, session),
+                    existing.get(),
+                    Goal.RUNNING);
         }
         ServiceSpec spec = draft.resolvesImage()
                 ? new DigestResolver(control.images(), session).pin(draft.build())

@@ -78,6 +78,8 @@ class PluginCommandsTest {
 
         assertThatThrownBy(() -> run(new PluginInstall(control, control.plugins), "scratch.jar"))
                 .hasMessage("org.example.scratch 1.0.0 runs on 0 of 2 nodes; host1: it lacks a package");
+        assertThatThrownBy(() -> run(new PluginInstall(control, control.plugins), "--if-not-exists", "scratch.jar"))
+                .hasMessageContaining("host1: it lacks a package");
         assertThat(run(new PluginPs(control), "org.example.scratch"))
                 .contains("host1  Failed         it lacks a package");
     }
