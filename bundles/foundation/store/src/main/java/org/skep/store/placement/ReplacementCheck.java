@@ -190,6 +190,8 @@ public final class ReplacementCheck {
                     .remove(old));
             NodeInfo destination = info(found.get(), required);
             destination.add(next.toBuilder()
+                    .setNodeId(found.get().getId())
+                    .setStatus(TaskStatus.newBuilder().setState(TaskState.RUNNING))
                     .clearAssignedGenericResources()
                     .addAllAssignedGenericResources(destination.chooseGenericResources(
                             required.reservations().getGenericList()))

@@ -213,6 +213,11 @@ final class RollingUpdate {
         if (obstacle.isPresent()) {
             return obstacle;
         }
+        // The room that an earlier step has counted on is taken, although the scheduler has not assigned that task yet.
+        started.stream()
+                .flatMap(slot -> slot.startingTask().stream())
+                .filter(TaskStates::isUnassigned)
+                .forEach(task -> check.reserve(task, plan.service().getSpec()));
         long limit = slotsToStart();
         long count = 0;
         // Slots without a running task are updated before the others.
