@@ -16,6 +16,7 @@ import org.skep.protocol.ImageName;
 import org.skep.protocol.Names;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeStatus;
+import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskSpec;
@@ -94,7 +95,7 @@ public final class ImagePreparation implements AutoCloseable {
             return poll(view, destinations, now, maxWait);
         }
         String error = errors.keySet().stream()
-                .filter(node -> !usable.contains(node.getId()) && !canAvoid(node, usable))
+                .filter(node -> !usable.contains(node.getId()) && !canAvoid(node, usable, view))
                 .findFirst()
                 .map(node -> "node " + Names.of(node) + " cannot get the image: "
                         + errors.get(node).orElseThrow())
@@ -153,7 +154,7 @@ public final class ImagePreparation implements AutoCloseable {
     }
 
     /** The scheduler considers spread preferences, data and room before it considers the image. */
-    private boolean canAvoid(Node node, List<String> usable) {
+    private boolean canAvoid(Node node, List<String> usable, View view) {
         TaskSpec task = spec.getTask();
         boolean fitsAnywhere = task.getPlacement().getMaxReplicas() == 0 && !ReplacementCheck.competesForRoom(spec);
         if (usable.isEmpty() || task.getPlacement().getPreferencesCount() > 0) {
@@ -164,7 +165,23 @@ public final class ImagePreparation implements AutoCloseable {
                         && spec.hasReplicated()
                         && task.getContainer().getMountsCount() == 0
                         && usable.stream().anyMatch(withImage::contains)
-                : fitsAnywhere || usable.containsAll(oldNodes);
+                : fitsAnywhere
+                        || usable.containsAll(oldNodes)
+                                && (!ServiceDefaults.startsFirst(spec.getUpdate(), spec)
+                                        || fitsBesideOldTasks(usable, view));
+    }
+
+    /** With start-first, a replacement takes any free node before its old task makes room. */
+    private boolean fitsBesideOldTasks(List<String> usable, View view) {
+        ReplacementCheck check = new ReplacementCheck(view);
+        List<Node> nodes =
+                usable.stream().flatMap(id -> view.nodes().get(id).stream()).toList();
+        long parallelism = spec.hasUpdate() ? spec.getUpdate().getParallelism() : 1;
+        return oldTasks.stream()
+                .limit(parallelism <= 0 ? oldTasks.size() : parallelism)
+                .allMatch(task -> check.reserveAmong(
+                                nodes, task.toBuilder().clearNodeId().build(), spec)
+                        .isEmpty());
     }
 
     private String image() {
