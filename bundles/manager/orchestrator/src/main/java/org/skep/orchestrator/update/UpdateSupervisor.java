@@ -176,8 +176,9 @@ public final class UpdateSupervisor {
         } else if (update.isDone() && checksPassed && !CheckedUpdates.isUnpromoted(service)) {
             updateService(service, (tx, current) -> UpdateStates.completed(current, plan.now()));
         } else if (prepareImage(plan, progress)) {
-            Optional<String> unmetDependency = update.hasWaitingSlots() ? unmetDependency(service) : Optional.empty();
-            Optional<String> obstacle = update.advance(unmetDependency.isEmpty() && checksPassed);
+            Optional<String> unmetDependency =
+                    update.hasWaitingSlots() || update.stopsFirst() ? unmetDependency(service) : Optional.empty();
+            Optional<String> obstacle = unmetDependency.isEmpty() ? update.advance(checksPassed) : Optional.empty();
             plan.commit(store);
             if (obstacle.isPresent()) {
                 failUnlessJustStarted(plan, progress, obstacle.get());
