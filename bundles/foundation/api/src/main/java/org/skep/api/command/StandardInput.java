@@ -7,7 +7,8 @@ import java.lang.annotation.Target;
 
 /**
  * Declares the standard input of a command or a mixin. The kind decides how the shell treats a variable that the shell
- * has not replaced in that input. The default is {@code SECRET} for a command with a {@link Secret} argument, and otherwise {@code TEXT}.
+ * has not replaced in that input. The default is {@code SECRET} for a command with a {@link Secret} argument, and
+ * otherwise {@code TEXT}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

@@ -18,7 +18,10 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Reports the variables and command substitutions that would reach a command as text. Use one instance for each pipeline. */
+/**
+ * Reports the variables and command substitutions that would reach a command as text. Use one instance for each
+ * pipeline.
+ */
 final class UnreplacedTextCheck {
 
     private static final String HINT =

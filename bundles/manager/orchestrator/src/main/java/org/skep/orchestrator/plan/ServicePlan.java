@@ -209,7 +209,8 @@ public final class ServicePlan {
     }
 
     /**
-     * While pre-start steps are unfinished, a slot gets a task only to continue an earlier task's work, or to run the previous revision of a job or a global service.
+     * While pre-start steps are unfinished, a slot gets a task only to continue an earlier task's work, or to run the
+     * previous revision of a job or a global service.
      */
     private boolean waitsForPreStart(SlotKey key) {
         if (!UpdateHolds.keepsPreviousRevision(service)
