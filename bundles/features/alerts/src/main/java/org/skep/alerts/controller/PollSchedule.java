@@ -9,21 +9,14 @@ final class PollSchedule {
     private static final int INTERVAL_PER_POLL_TIME = 50;
     private static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
 
-    /** Without notifiers, no message waits for the next poll. */
-    private static final int IDLE_INTERVAL_PER_POLL_TIME = 1_000;
-
-    private static final Duration MAX_IDLE_INTERVAL = Duration.ofMinutes(15);
-
     private Instant lastStart = Instant.EPOCH;
     private Duration lastDuration = Duration.ZERO;
 
     /** The shorter of the last two polls, so that class loading or a pause of the JVM delays no poll. */
     private Duration pollTime = Duration.ZERO;
 
-    boolean isDue(Instant now, boolean hasNotifiers) {
-        Duration interval = hasNotifiers
-                ? min(pollTime.multipliedBy(INTERVAL_PER_POLL_TIME), MAX_INTERVAL)
-                : min(pollTime.multipliedBy(IDLE_INTERVAL_PER_POLL_TIME), MAX_IDLE_INTERVAL);
+    boolean isDue(Instant now) {
+        Duration interval = min(pollTime.multipliedBy(INTERVAL_PER_POLL_TIME), MAX_INTERVAL);
         boolean clockSetBack = now.isBefore(lastStart);
         return clockSetBack || !now.isBefore(lastStart.plus(interval));
     }

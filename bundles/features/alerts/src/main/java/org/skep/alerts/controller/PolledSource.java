@@ -53,10 +53,10 @@ final class PolledSource {
     }
 
     /** Returns the conditions; empty if no poll is due, or if the poll has failed or is still running. */
-    Optional<List<Condition>> poll(InstantSource clock, boolean hasNotifiers) throws InterruptedException {
+    Optional<List<Condition>> poll(InstantSource clock) throws InterruptedException {
         Instant now = clock.instant();
         if (call == null) {
-            if (!schedule.isDue(now, hasNotifiers)) {
+            if (!schedule.isDue(now)) {
                 return Optional.empty();
             }
             call = BackgroundCall.start("skep-alerts-source", () -> read(clock), now);

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.skep.alerts.state.Alert;
-import org.skep.alerts.state.Notifier;
 import org.skep.api.alert.Condition;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
@@ -26,12 +25,11 @@ final class SourcePoller {
 
     Observation poll(Swarm swarm, List<PolledSource> sources, Instant now) throws InterruptedException {
         SwarmView view = swarm.localView();
-        boolean hasNotifiers = !view.resources(Notifier.TYPE).isEmpty();
         Map<String, Observation.Report> reports = new LinkedHashMap<>();
         Set<String> absent = Alert.all(view).stream().map(Alert::source).collect(Collectors.toCollection(HashSet::new));
         Set<String> unavailable = new HashSet<>();
         for (PolledSource source : sources) {
-            Optional<List<Condition>> conditions = source.poll(swarm::now, hasNotifiers);
+            Optional<List<Condition>> conditions = source.poll(swarm::now);
             String name = source.name();
             absent.remove(name);
             if (conditions.isEmpty()) {

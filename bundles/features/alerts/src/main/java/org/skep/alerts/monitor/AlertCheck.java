@@ -41,7 +41,7 @@ public final class AlertCheck implements SwarmCheck {
     @Override
     public List<Finding> run() {
         SwarmView view = swarm.localView();
-        // Without notifiers, the stored alerts can be minutes old. The sources of other bundles expect the leader.
+        // The stored alerts can be a minute old. The sources of other bundles expect the leader.
         ConditionSource builtIn = new SwarmConditions(swarm);
         Stream<Condition> stored = Alert.all(view).stream()
                 .filter(alert -> alert.clearedAt().isEmpty() && !alert.source().equals(builtIn.name()))

@@ -17,33 +17,30 @@ class PollScheduleTest {
         }
     }
 
-    private boolean isDueAfter(int seconds, boolean hasNotifiers) {
-        return schedule.isDue(START.plusSeconds(seconds), hasNotifiers);
+    private boolean isDueAfter(int seconds) {
+        return schedule.isDue(START.plusSeconds(seconds));
     }
 
     @Test
-    void pollsLessOftenWithoutNotifiers() {
+    void limitsTheShareOfTime() {
         recordPolls(400, 400);
 
-        assertThat(isDueAfter(19, true)).isFalse();
-        assertThat(isDueAfter(20, true)).isTrue();
-        assertThat(isDueAfter(399, false)).isFalse();
-        assertThat(isDueAfter(400, false)).isTrue();
+        assertThat(isDueAfter(19)).isFalse();
+        assertThat(isDueAfter(20)).isTrue();
     }
 
     @Test
     void ignoresSingleSlowPoll() {
         recordPolls(1, 3_000);
 
-        assertThat(isDueAfter(5, false)).isTrue();
+        assertThat(isDueAfter(5)).isTrue();
     }
 
     @Test
     void limitsIntervalAndToleratesClockThatIsSetBack() {
         recordPolls(10_000, 10_000);
 
-        assertThat(isDueAfter(60, true)).isTrue();
-        assertThat(isDueAfter(900, false)).isTrue();
-        assertThat(isDueAfter(-1, false)).isTrue();
+        assertThat(isDueAfter(60)).isTrue();
+        assertThat(isDueAfter(-1)).isTrue();
     }
 }
