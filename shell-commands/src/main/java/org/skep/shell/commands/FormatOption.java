@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Validatable;
 import org.skep.template.Template;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Spec;
 /** Mixin for the {@code --format} flag of inspect commands. */
 public final class FormatOption implements Validatable {
 
+    @Recorded
     @Option(
             names = {"-f", "--format"},
             paramLabel = "FORMAT",

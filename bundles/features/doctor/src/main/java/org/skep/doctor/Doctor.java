@@ -10,6 +10,7 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
@@ -50,6 +51,7 @@ public final class Doctor implements ShellCommand {
             completionCandidates = NodeNames.class)
     private List<String> references = List.of();
 
+    @Recorded
     @Option(
             names = "--archive",
             paramLabel = "FILE|-",

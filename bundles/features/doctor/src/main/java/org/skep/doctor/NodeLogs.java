@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
@@ -40,6 +41,7 @@ public final class NodeLogs implements ShellCommand {
             description = "Follow log output")
     private boolean follow;
 
+    @Recorded
     @Option(
             names = {"-n", "--tail"},
             paramLabel = "N",
@@ -47,6 +49,7 @@ public final class NodeLogs implements ShellCommand {
             converter = LogQueryOptions.TailConverter.class)
     private long tail = -1;
 
+    @Recorded
     @Option(
             names = "--since",
             paramLabel = "TIME",

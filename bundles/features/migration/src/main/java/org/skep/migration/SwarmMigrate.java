@@ -18,6 +18,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StillRunning;
@@ -74,6 +75,7 @@ public final class SwarmMigrate implements ShellCommand, Validatable {
             description = "Do not prompt for confirmation")
     private boolean force;
 
+    @Recorded
     @Option(names = "--port", paramLabel = "PORT", description = "Port of Skep's managers (default 2477)")
     private int port = DEFAULT_PORT;
 

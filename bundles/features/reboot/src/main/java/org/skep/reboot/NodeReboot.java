@@ -13,6 +13,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -64,6 +65,7 @@ public final class NodeReboot implements ShellCommand, Validatable {
     @Option(names = "--move-volumes", description = "Move volumes to other nodes, instead of stopping their tasks")
     private boolean moveVolumes;
 
+    @Recorded
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",

@@ -9,6 +9,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.ShellCommand;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Parameters;
 @StackScoped
 @Command(name = "promote", description = "Continue an update beyond its canaries")
 public final class ServicePromote extends PromoteCommand {
+    @Recorded
     @Parameters(paramLabel = "SERVICE", description = "Service name or ID")
     private String name;
 

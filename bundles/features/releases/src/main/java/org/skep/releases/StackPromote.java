@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.ShellCommand;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Parameters;
 @StackScoped
 @Command(name = "promote", description = "Promote all canaries of a stack")
 public final class StackPromote extends PromoteCommand {
+    @Recorded
     @Parameters(paramLabel = "STACK", description = "Name of the stack")
     private String name;
 

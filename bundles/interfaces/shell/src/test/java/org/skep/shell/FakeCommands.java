@@ -15,6 +15,7 @@ import org.skep.api.command.Column;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Role;
 import org.skep.api.command.RunsProgram;
 import org.skep.api.command.Secret;
@@ -258,6 +259,7 @@ public final class FakeCommands implements CommandProvider {
     static final class ServiceCreate implements ShellCommand {
         private final List<String> calls;
 
+        @Recorded
         @Option(names = "--name")
         private String name = "";
 

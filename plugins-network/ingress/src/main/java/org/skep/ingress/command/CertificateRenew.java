@@ -10,6 +10,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "renew", description = "Request a new certificate for a host name now")
 public final class CertificateRenew implements ShellCommand {
 
+    @Recorded
     @Parameters(paramLabel = "HOST", description = "Host name of a route")
     private String host;
 

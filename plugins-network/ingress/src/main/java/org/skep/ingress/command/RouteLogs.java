@@ -18,6 +18,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
@@ -64,12 +65,14 @@ public final class RouteLogs implements ShellCommand, Validatable {
             description = "Follow new requests")
     private boolean follow;
 
+    @Recorded
     @Option(
             names = "--since",
             paramLabel = "TIME",
             description = "Show requests since a time, such as 10m or 2030-01-02T15:04:05Z")
     private String since = "";
 
+    @Recorded
     @Option(
             names = "--until",
             paramLabel = "TIME",
@@ -79,12 +82,15 @@ public final class RouteLogs implements ShellCommand, Validatable {
     @Option(names = "--grep", paramLabel = "PATTERN", description = "Show only lines that match a regular expression")
     private String grep = "";
 
+    @Recorded
     @Option(names = "--format", paramLabel = "FORMAT", description = "'json' for one object per request")
     private String format = "";
 
+    @Recorded
     @Option(names = "--status", paramLabel = "STATUS", description = "Show only these statuses, such as 5xx or 401,403")
     private String status = "";
 
+    @Recorded
     @Option(
             names = {"-n", "--tail"},
             paramLabel = "N",

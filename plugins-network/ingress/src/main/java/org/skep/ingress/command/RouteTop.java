@@ -17,6 +17,7 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
@@ -47,6 +48,7 @@ public final class RouteTop implements ShellCommand {
     private static final int WIDTH = 12;
     private static final long REFRESH_MILLIS = 2_000;
 
+    @Recorded
     @Option(
             names = "--range",
             paramLabel = "DURATION",

@@ -9,6 +9,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Differences;
 import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
@@ -28,6 +29,7 @@ public final class BundleInstall implements ShellCommand {
 
     private final Plugins plugins;
 
+    @Recorded
     @Parameters(paramLabel = "FILE", description = "JAR file on this host, or '-' for standard input")
     private String file;
 

@@ -1,6 +1,7 @@
 package org.skep.shell.commands.bundle;
 
 import java.time.Duration;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.TimeoutConverter;
 import org.skep.plugins.Plugins;
 import picocli.CommandLine.Option;
@@ -8,6 +9,7 @@ import picocli.CommandLine.Option;
 /** Mixin for {@code --timeout} of the commands that start or stop a bundle. */
 public final class BundleTimeoutOption {
 
+    @Recorded
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",

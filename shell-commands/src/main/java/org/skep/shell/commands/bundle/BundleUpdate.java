@@ -6,6 +6,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
@@ -30,6 +31,7 @@ public final class BundleUpdate implements ShellCommand {
             completionCandidates = BundleNames.class)
     private String bundle;
 
+    @Recorded
     @Parameters(paramLabel = "FILE", description = "JAR file on this host, or '-' for standard input")
     private String file;
 

@@ -6,6 +6,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "create", description = "Create a config from a file or STDIN")
 public final class ConfigCreate implements ShellCommand {
 
+    @Recorded
     @Parameters(index = "0", paramLabel = "CONFIG", description = "Name of the config")
     private String name;
 

@@ -2,6 +2,7 @@ package org.skep.shell.commands.content;
 
 import java.util.List;
 import java.util.OptionalLong;
+import org.skep.api.command.Recorded;
 import org.skep.control.Contents;
 import org.skep.protocol.control.Content;
 import org.skep.shell.commands.value.ValueErrors;
@@ -11,6 +12,7 @@ import picocli.CommandLine.Option;
 /** Mixin for {@code --to}, the version of a secret or config to roll back to. */
 public final class RollbackVersionOption {
 
+    @Recorded
     @Option(
             names = "--to",
             paramLabel = "VERSION",

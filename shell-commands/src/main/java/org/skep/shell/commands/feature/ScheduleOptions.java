@@ -3,6 +3,7 @@ package org.skep.shell.commands.feature;
 import java.util.Optional;
 import org.skep.api.SkepException;
 import org.skep.api.command.DetachOption;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.TimeoutOption;
 import org.skep.api.command.Validatable;
 import org.skep.control.schedule.CronSchedule;
@@ -12,9 +13,11 @@ import picocli.CommandLine.Option;
 /** The flags of an operation on a backup target that runs now. The hidden flags are the earlier forms of {@code backup schedule} and {@code backup unschedule}. */
 public final class ScheduleOptions implements Validatable {
 
+    @Recorded
     @Option(names = "--schedule", paramLabel = "CRON", hidden = true)
     private Optional<String> schedule = Optional.empty();
 
+    @Recorded
     @Option(names = "--schedule-timezone", paramLabel = "ZONE", hidden = true)
     private Optional<String> timezone = Optional.empty();
 

@@ -1,5 +1,6 @@
 package org.skep.shell.commands.feature;
 
+import org.skep.api.command.Recorded;
 import picocli.CommandLine.Option;
 
 /** The options for logging in to hosts over SSH. Only public key authentication is supported. */
@@ -11,6 +12,7 @@ public final class SshOptions {
             description = "Private key to log in with (default: the keys in your SSH agent, or else in ~/.ssh)")
     private String identity = "";
 
+    @Recorded
     @Option(
             names = "--host-key",
             paramLabel = "SHA256:...",

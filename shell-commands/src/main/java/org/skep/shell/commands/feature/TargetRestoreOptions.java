@@ -1,6 +1,7 @@
 package org.skep.shell.commands.feature;
 
 import org.skep.api.command.DetachOption;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.TimeoutOption;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,9 +16,11 @@ public final class TargetRestoreOptions {
     @Option(names = "--list", hidden = true)
     private boolean list;
 
+    @Recorded
     @Option(names = "--backup", paramLabel = "ID", description = "Backup to restore (default: the newest)")
     private String backup = "";
 
+    @Recorded
     @Option(
             names = "--nodes",
             paramLabel = "N",

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.skep.api.command.Recorded;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -19,6 +20,32 @@ record ServiceFlag(
         Set<ServiceOperation> operations,
         Function<FlagCandidates, OptionSpec> option,
         BiConsumer<ParsedFlags, ServiceDraft> apply) {
+
+    /** The types whose values are never secret. */
+    private static final Set<String> RECORDED_TYPES = Set.of(
+            "ACTION",
+            "ADDRESS",
+            "BYTES",
+            "CAPABILITY",
+            "CONDITION",
+            "CONSTRAINT",
+            "CRON",
+            "DECIMAL",
+            "DURATION",
+            "IMAGE",
+            "MODE",
+            "N",
+            "NAME",
+            "NAMESPACE",
+            "ORDER",
+            "PERCENT",
+            "POLICY",
+            "PORT",
+            "RATIO",
+            "SIGNAL",
+            "SOURCE[:TARGET[:RWM]]",
+            "TARGET",
+            "ZONE");
 
     private static final Set<ServiceOperation> ALL_OPERATIONS = EnumSet.allOf(ServiceOperation.class);
 
@@ -94,6 +121,7 @@ record ServiceFlag(
             List<String> names, String description, FlagType<?> type, FlagCandidates candidates) {
         return OptionSpec.builder(names.toArray(String[]::new))
                 .paramLabel(type.label())
+                .userObject(RECORDED_TYPES.contains(type.label()) ? Recorded.class : type)
                 .completionCandidates(type.candidates().apply(candidates))
                 .description(description);
     }

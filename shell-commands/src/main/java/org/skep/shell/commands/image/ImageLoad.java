@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.file.IoReasons;
@@ -30,9 +31,11 @@ import picocli.CommandLine.Parameters;
 @Command(name = "load", description = "Store the images of a \"docker save\" archive in the swarm")
 public final class ImageLoad implements ShellCommand {
 
+    @Recorded
     @Parameters(paramLabel = "FILE|-", description = "Archive, or - for standard input")
     private String file;
 
+    @Recorded
     @Option(
             names = {"-t", "--tag"},
             paramLabel = "NAME[:TAG]",

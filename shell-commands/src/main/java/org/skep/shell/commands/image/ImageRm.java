@@ -10,6 +10,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.SwarmImageName;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "rm", description = "Remove one or more images that the swarm stores")
 public final class ImageRm implements ShellCommand {
 
+    @Recorded
     @Parameters(arity = "1..*", paramLabel = "IMAGE", description = "Images, as NAME[:TAG] or NAME@DIGEST")
     private List<String> references;
 

@@ -18,6 +18,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
@@ -50,6 +51,7 @@ public final class SwarmEvents implements ShellCommand, Validatable {
     @Mixin
     private FilterOption filter = new FilterOption(this::keys);
 
+    @Recorded
     @Option(
             names = "--since",
             paramLabel = "TIME",
@@ -58,6 +60,7 @@ public final class SwarmEvents implements ShellCommand, Validatable {
             converter = TimeConverter.class)
     private TimeArgument since;
 
+    @Recorded
     @Option(
             names = "--until",
             paramLabel = "TIME",
@@ -65,6 +68,7 @@ public final class SwarmEvents implements ShellCommand, Validatable {
             converter = TimeConverter.class)
     private TimeArgument until;
 
+    @Recorded
     @Option(names = "--format", paramLabel = "FORMAT", description = "Output format: 'json' or a Go template")
     private String format = "";
 

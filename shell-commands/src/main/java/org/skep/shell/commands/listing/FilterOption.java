@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.skep.api.SkepException;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Validatable;
 import org.skep.shell.model.OptionValues;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,6 +16,7 @@ import picocli.CommandLine.TypeConversionException;
 /** Mixin for the {@code --filter KEY=VALUE} flag of list commands. */
 public final class FilterOption implements OptionValues, Validatable {
 
+    @Recorded
     @Option(
             names = {"-f", "--filter"},
             paramLabel = "KEY=VALUE",

@@ -1,6 +1,7 @@
 package org.skep.shell.commands.log;
 
 import java.time.Instant;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.control.Logs;
 import org.skep.shell.commands.value.NumberParser;
@@ -17,6 +18,7 @@ public final class LogQueryOptions {
             description = "Follow log output")
     private boolean follow;
 
+    @Recorded
     @Option(
             names = {"-n", "--tail"},
             paramLabel = "N",
@@ -24,6 +26,7 @@ public final class LogQueryOptions {
             converter = TailConverter.class)
     private long tail = -1;
 
+    @Recorded
     @Option(
             names = "--since",
             paramLabel = "TIME",
@@ -31,6 +34,7 @@ public final class LogQueryOptions {
             converter = TimeConverter.class)
     private TimeArgument since;
 
+    @Recorded
     @Option(
             names = "--until",
             paramLabel = "TIME",

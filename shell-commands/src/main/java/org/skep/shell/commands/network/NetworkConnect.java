@@ -13,6 +13,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -55,12 +56,15 @@ public final class NetworkConnect implements ShellCommand, Validatable {
             completionCandidates = ContainerNames.class)
     private String container;
 
+    @Recorded
     @Option(names = "--ip", paramLabel = "ADDRESS", description = "IPv4 address for the container (e.g. 10.1.0.65)")
     private Optional<String> address = Optional.empty();
 
+    @Recorded
     @Option(names = "--ip6", paramLabel = "ADDRESS", description = "IPv6 address for the container (e.g. fd20::65)")
     private Optional<String> ipv6Address = Optional.empty();
 
+    @Recorded
     @Option(names = "--alias", paramLabel = "NAME", description = "Add a network-scoped alias for the container")
     private List<String> aliases = new ArrayList<>();
 

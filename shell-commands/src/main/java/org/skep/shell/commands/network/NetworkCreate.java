@@ -11,6 +11,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Differences;
 import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
@@ -54,6 +55,7 @@ public final class NetworkCreate implements ShellCommand, Validatable {
 
     private static final String OVERLAY = "overlay";
 
+    @Recorded
     @Parameters(paramLabel = "NETWORK", description = "Name of the network")
     private String name;
 
@@ -67,9 +69,11 @@ public final class NetworkCreate implements ShellCommand, Validatable {
     @Mixin
     private DriverOptions options = new DriverOptions();
 
+    @Recorded
     @Option(names = "--subnet", paramLabel = "CIDR", split = ",", description = "Subnet in CIDR format")
     private List<String> subnets = List.of();
 
+    @Recorded
     @Option(
             names = "--gateway",
             paramLabel = "IP",
@@ -77,6 +81,7 @@ public final class NetworkCreate implements ShellCommand, Validatable {
             description = "Gateway for the subnet that contains this address")
     private List<String> gateways = List.of();
 
+    @Recorded
     @Option(
             names = "--ip-range",
             paramLabel = "CIDR",
@@ -103,6 +108,7 @@ public final class NetworkCreate implements ShellCommand, Validatable {
     @Option(names = "--attachable", description = "Enable manual container attachment")
     private boolean attachable;
 
+    @Recorded
     @Option(
             names = "--scope",
             paramLabel = "SCOPE",

@@ -12,6 +12,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -43,6 +44,7 @@ public final class NetworkPrune implements ShellCommand, Validatable {
             description = "Do not prompt for confirmation")
     private boolean force;
 
+    @Recorded
     @Option(
             names = "--filter",
             paramLabel = "KEY=VALUE",

@@ -10,6 +10,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -57,6 +58,7 @@ public final class NodeDrain implements ShellCommand, Validatable {
             description = "Exit immediately (default); --detach=false is the same as --wait")
     private Boolean detach;
 
+    @Recorded
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",

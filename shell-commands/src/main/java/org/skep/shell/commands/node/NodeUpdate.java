@@ -7,6 +7,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
@@ -40,6 +41,7 @@ public final class NodeUpdate implements ShellCommand {
     @Option(names = "--role", paramLabel = "ROLE", description = "Role of the node: ${COMPLETION-CANDIDATES}")
     private NodeRoleArgument role;
 
+    @Recorded
     @Option(
             names = "--label-add",
             paramLabel = "KEY=VALUE",
@@ -47,6 +49,7 @@ public final class NodeUpdate implements ShellCommand {
             converter = LabelConverter.class)
     private List<KeyValue> labelsToAdd = List.of();
 
+    @Recorded
     @Option(names = "--label-rm", paramLabel = "KEY", description = "Remove a node label if it exists")
     private List<String> labelsToRemove = List.of();
 

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.TimeoutConverter;
 import org.skep.control.Control;
@@ -27,6 +28,7 @@ public final class RoleChange {
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
 
+    @Recorded
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",

@@ -10,6 +10,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Differences;
 import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.SwarmBundles;
@@ -33,9 +34,11 @@ public final class PluginInstall implements ShellCommand {
     /** The maximum size of a plug-in in bytes. A larger file is almost certainly the wrong file. */
     static final int MAX_SIZE = 64 << 20;
 
+    @Recorded
     @Parameters(paramLabel = "FILE|-", description = "JAR file on this host, or '-' for standard input")
     private String file;
 
+    @Recorded
     @Option(names = "--name", paramLabel = "NAME", description = "Plugin name (default: the bundle's name)")
     private String name = "";
 

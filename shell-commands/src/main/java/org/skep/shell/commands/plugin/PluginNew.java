@@ -12,6 +12,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -42,6 +43,7 @@ public final class PluginNew implements ShellCommand, Validatable {
             completionCandidates = Kinds.class)
     private String kind;
 
+    @Recorded
     @Parameters(index = "1", paramLabel = "NAME", description = "Name of the driver, command or controller")
     private String name;
 

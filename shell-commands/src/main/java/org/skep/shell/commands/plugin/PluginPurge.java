@@ -6,6 +6,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "purge", description = "Delete the data and settings of a removed plugin")
 public final class PluginPurge implements ShellCommand {
 
+    @Recorded
     @Parameters(paramLabel = "BUNDLE", description = "Symbolic name of the plugin's bundle")
     private String bundle;
 

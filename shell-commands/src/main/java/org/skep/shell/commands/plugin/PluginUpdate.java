@@ -6,6 +6,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.node.SwarmBundles;
@@ -33,6 +34,7 @@ public final class PluginUpdate implements ShellCommand {
             completionCandidates = PluginNames.class)
     private String reference;
 
+    @Recorded
     @Parameters(index = "1", paramLabel = "FILE|-", description = "JAR file on this host, or '-' for standard input")
     private String file;
 

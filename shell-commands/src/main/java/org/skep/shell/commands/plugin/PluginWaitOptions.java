@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.TimeoutConverter;
 import org.skep.control.Control;
@@ -21,6 +22,7 @@ public final class PluginWaitOptions {
     @Mixin
     private DetachOption detach = new DetachOption();
 
+    @Recorded
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
@@ -28,6 +30,7 @@ public final class PluginWaitOptions {
             converter = TimeoutConverter.class)
     private Duration timeout;
 
+    @Recorded
     @Option(
             names = "--start-timeout",
             paramLabel = "DURATION",

@@ -6,6 +6,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
@@ -36,6 +37,7 @@ public final class SecretCreate implements ShellCommand, Validatable {
     private static final String UNSUPPORTED_DRIVER_FLAG = "--driver -d";
     private static final String FILE_LABEL = "FILE|-";
 
+    @Recorded
     @Parameters(index = "0", paramLabel = "SECRET", description = "Name of the secret")
     private String name;
 

@@ -13,6 +13,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
@@ -58,12 +59,14 @@ public final class ServiceWait implements ShellCommand {
     @Parameters(paramLabel = "SERVICE", description = "Service name or ID", completionCandidates = ServiceNames.class)
     private String reference;
 
+    @Recorded
     @Option(
             names = "--for",
             paramLabel = "GOAL",
             description = "Condition to wait for: ${COMPLETION-CANDIDATES} (default converged)")
     private WaitCondition condition = WaitCondition.CONVERGED;
 
+    @Recorded
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",

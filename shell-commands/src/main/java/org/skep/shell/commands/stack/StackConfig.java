@@ -4,6 +4,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "config", description = "Output the final config file, after doing merges and interpolations")
 public final class StackConfig implements ShellCommand {
 
+    @Recorded
     @Parameters(
             arity = "0..1",
             paramLabel = "DIRECTORY|-",

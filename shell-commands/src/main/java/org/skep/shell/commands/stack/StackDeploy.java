@@ -17,6 +17,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
@@ -67,6 +68,7 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
             completionCandidates = StackNames.class)
     private String stack;
 
+    @Recorded
     @Parameters(
             index = "1",
             arity = "0..1",

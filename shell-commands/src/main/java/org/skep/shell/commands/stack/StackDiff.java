@@ -10,6 +10,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
@@ -44,6 +45,7 @@ public final class StackDiff implements ShellCommand {
             completionCandidates = StackNames.class)
     private String stack;
 
+    @Recorded
     @Parameters(
             index = "1",
             arity = "0..1",

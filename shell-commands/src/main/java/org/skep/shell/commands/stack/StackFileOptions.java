@@ -1,6 +1,7 @@
 package org.skep.shell.commands.stack;
 
 import java.util.List;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.StandardInput;
 import org.skep.api.swarm.ServiceOption;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Option;
 @StandardInput(StandardInput.Kind.SCRIPT)
 public final class StackFileOptions {
 
+    @Recorded
     @Option(
             names = {"-c", "--compose-file"},
             paramLabel = "FILE|-",
@@ -28,6 +30,7 @@ public final class StackFileOptions {
             description = "Environment file to use instead of .env; repeatable")
     private List<String> envFiles = List.of();
 
+    @Recorded
     @Option(names = "--profile", paramLabel = "NAME", description = "Profile to enable; repeatable")
     private List<String> profiles = List.of();
 

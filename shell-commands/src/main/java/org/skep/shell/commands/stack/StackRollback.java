@@ -9,6 +9,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
@@ -37,6 +38,7 @@ public final class StackRollback implements ShellCommand {
     @Parameters(paramLabel = "STACK", description = "Name of the stack", completionCandidates = StackNames.class)
     private String stack;
 
+    @Recorded
     @Option(
             names = "--to",
             paramLabel = "REVISION",

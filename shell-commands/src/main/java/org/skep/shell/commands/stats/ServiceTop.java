@@ -12,6 +12,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
@@ -45,6 +46,7 @@ public final class ServiceTop implements ShellCommand {
     @Option(names = "--history", description = "Draw the service's recorded usage and traffic")
     private boolean showHistory;
 
+    @Recorded
     @Option(
             names = "--range",
             paramLabel = "DURATION",

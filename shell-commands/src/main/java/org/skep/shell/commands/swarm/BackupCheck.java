@@ -4,6 +4,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class BackupCheck implements ShellCommand {
 
+    @Recorded
     @Parameters(paramLabel = "FILE|-", description = "File written by \"swarm backup\", or '-' for standard input")
     private String file;
 

@@ -1,6 +1,7 @@
 package org.skep.shell.commands.swarm;
 
 import org.skep.api.command.Differences;
+import org.skep.api.command.Recorded;
 import org.skep.protocol.ClusterSpec;
 import org.skep.shell.commands.flag.UnsupportedFlags;
 import org.skep.shell.commands.value.DurationConverter;
@@ -20,6 +21,7 @@ public final class ClusterFlags {
     @Option(names = "--autolock", description = "Require an unlock key to start a stopped manager")
     private Boolean autolock;
 
+    @Recorded
     @Option(
             names = "--cert-expiry",
             paramLabel = "DURATION",
@@ -27,6 +29,7 @@ public final class ClusterFlags {
             converter = DurationConverter.class)
     private com.google.protobuf.Duration certExpiry;
 
+    @Recorded
     @Option(
             names = "--dispatcher-heartbeat",
             paramLabel = "DURATION",
@@ -34,12 +37,14 @@ public final class ClusterFlags {
             converter = DurationConverter.class)
     private com.google.protobuf.Duration heartbeat;
 
+    @Recorded
     @Option(
             names = "--max-snapshots",
             paramLabel = "N",
             description = "Number of additional Raft snapshots to retain; only 0 is supported")
     private String maxSnapshots;
 
+    @Recorded
     @Option(
             names = "--snapshot-interval",
             paramLabel = "N",
@@ -47,6 +52,7 @@ public final class ClusterFlags {
             converter = SnapshotIntervalConverter.class)
     private Long snapshotInterval;
 
+    @Recorded
     @Option(
             names = "--task-history-limit",
             paramLabel = "N",

@@ -9,6 +9,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class SwarmBackup implements ShellCommand, Validatable {
 
+    @Recorded
     @Parameters(paramLabel = "FILE|-", arity = "0..1", description = "File to create, or '-' for standard output")
     private String file = "";
 

@@ -10,6 +10,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StandardInput;
@@ -53,6 +54,7 @@ public final class SwarmCa implements ShellCommand, Validatable {
             description = "Rotate the swarm CA; a new CA is generated unless --ca-cert and --ca-key are given")
     private boolean rotate;
 
+    @Recorded
     @Option(
             names = "--cert-expiry",
             paramLabel = "DURATION",

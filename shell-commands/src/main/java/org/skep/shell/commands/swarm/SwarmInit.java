@@ -10,6 +10,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Differences;
 import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -63,6 +64,7 @@ public final class SwarmInit implements ShellCommand, Validatable {
             description = "Availability of the node: ${COMPLETION-CANDIDATES} (default active)")
     private NodeAvailability availability;
 
+    @Recorded
     @Option(
             names = "--data-path-port",
             paramLabel = "PORT",
@@ -70,6 +72,7 @@ public final class SwarmInit implements ShellCommand, Validatable {
             converter = DataPathPortConverter.class)
     private int dataPathPort;
 
+    @Recorded
     @Option(
             names = "--default-addr-pool",
             paramLabel = "CIDR",
@@ -78,6 +81,7 @@ public final class SwarmInit implements ShellCommand, Validatable {
             converter = AddressPool.Converter.class)
     private List<AddressPool> pools = List.of();
 
+    @Recorded
     @Option(
             names = "--default-addr-pool-mask-length",
             paramLabel = "BITS",

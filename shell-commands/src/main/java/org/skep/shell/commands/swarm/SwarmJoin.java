@@ -9,6 +9,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Secret;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "join", description = "Join a swarm as a worker or manager")
 public final class SwarmJoin implements ShellCommand {
 
+    @Recorded
     @Parameters(
             paramLabel = "HOST:PORT",
             description = "Address of a manager (default port 2377)",

@@ -13,6 +13,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.DetachOption;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.TimeoutOption;
@@ -47,6 +48,7 @@ public final class SwarmRebalance implements ShellCommand {
     @Option(names = "--dry-run", description = "Show the moves without making them")
     private boolean dryRun;
 
+    @Recorded
     @Option(
             names = "--max-parallel",
             paramLabel = "N",

@@ -14,6 +14,7 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -49,6 +50,7 @@ public final class SwarmUpgrade implements ShellCommand, Validatable {
 
     private static final int MAX_SIGNATURE_SIZE = 4_096;
 
+    @Recorded
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE|-",

@@ -12,6 +12,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.RunsProgram;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -64,6 +65,7 @@ public final class TaskExec implements ShellCommand {
     @Option(names = "--env-file", paramLabel = "FILE", description = "Read in a file of environment variables")
     private List<String> envFiles = new ArrayList<>();
 
+    @Recorded
     @Option(
             names = {"-u", "--user"},
             paramLabel = "USER",
@@ -71,6 +73,7 @@ public final class TaskExec implements ShellCommand {
             converter = UserConverter.class)
     private String user = "";
 
+    @Recorded
     @Option(
             names = {"-w", "--workdir"},
             paramLabel = "DIR",

@@ -10,6 +10,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Differences;
 import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -43,6 +44,7 @@ public final class UserAdd implements ShellCommand {
     @Option(names = "--key", paramLabel = "KEY|FILE|-", description = "Public key, or a file with one key per line")
     private List<String> keys = List.of();
 
+    @Recorded
     @Option(
             names = "--stack",
             paramLabel = "PATTERN",
@@ -52,6 +54,7 @@ public final class UserAdd implements ShellCommand {
     @Option(names = "--local", description = "Add the user to this node only, not to the swarm")
     private boolean local;
 
+    @Recorded
     @Parameters(paramLabel = "NAME", description = "User name")
     private String name;
 

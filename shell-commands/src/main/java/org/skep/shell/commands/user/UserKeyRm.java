@@ -9,6 +9,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.access.Needs;
@@ -29,6 +30,7 @@ public final class UserKeyRm implements ShellCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "User name", completionCandidates = UserNames.class)
     private String name;
 
+    @Recorded
     @Parameters(
             index = "1..*",
             arity = "1..*",

@@ -9,6 +9,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -35,6 +36,7 @@ public final class UserUpdate implements ShellCommand, Validatable {
             completionCandidates = RoleConverter.RoleCandidates.class)
     private Role role;
 
+    @Recorded
     @Option(
             names = "--stack",
             paramLabel = "PATTERN",

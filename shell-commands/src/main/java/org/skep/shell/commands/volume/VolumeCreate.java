@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -50,10 +51,12 @@ public final class VolumeCreate implements ShellCommand, Validatable {
         "--type"
     };
 
+    @Recorded
     @Parameters(arity = "0..1", paramLabel = "VOLUME", description = "Name of the volume (default: a random name)")
     private String name = "";
 
     /** The legacy way to set the name, which Docker still accepts. */
+    @Recorded
     @Option(names = "--name", hidden = true, paramLabel = "VOLUME")
     private String legacyName = "";
 

@@ -7,6 +7,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -65,6 +66,7 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
             description = "Target of the volume's own backups")
     private String backupTarget;
 
+    @Recorded
     @Option(
             names = "--backup-mode",
             paramLabel = "MODE",
@@ -83,6 +85,7 @@ public final class VolumeUpdate implements ShellCommand, Validatable {
             description = "Shell command that must succeed on a restored copy in a restore test; '' for none")
     private String backupVerify;
 
+    @Recorded
     @Option(
             names = "--backup-timeout",
             paramLabel = "DURATION",

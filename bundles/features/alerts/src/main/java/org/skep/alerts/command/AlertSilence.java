@@ -12,6 +12,7 @@ import org.skep.alerts.text.Texts;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Session;
@@ -42,6 +43,7 @@ public final class AlertSilence implements ShellCommand, Validatable {
             completionCandidates = AlertNames.class)
     private List<String> patterns;
 
+    @Recorded
     @Option(names = "--for", paramLabel = "DURATION", description = "Length of the silence (default 2h)")
     private String duration = "2h";
 

@@ -16,6 +16,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Differences;
 import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Requires;
 import org.skep.api.command.Role;
 import org.skep.api.command.Secret;
@@ -43,6 +44,7 @@ public final class NotifierCreate implements ShellCommand, Validatable {
     private static final int MAX_SECRET_LENGTH = 4096;
     private static final Pattern VALID_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,62}");
 
+    @Recorded
     @Parameters(paramLabel = "NAME", description = "Notifier name")
     private String name;
 
@@ -69,6 +71,7 @@ public final class NotifierCreate implements ShellCommand, Validatable {
             description = "A webhook's signing key or an ntfy access token; '-' reads a line after the URL")
     private String key;
 
+    @Recorded
     @Option(names = "--stack", paramLabel = "STACK", description = "Send only the alerts of this stack and down nodes")
     private String stack;
 

@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -41,9 +42,11 @@ import picocli.CommandLine.Parameters;
         })
 public final class BackupSchedule implements ShellCommand, Validatable {
 
+    @Recorded
     @Parameters(paramLabel = "CRON", description = "When to run, such as '0 3 * * *' or @daily")
     private String schedule;
 
+    @Recorded
     @Option(names = "--timezone", paramLabel = "ZONE", description = "Time zone of the schedule (default UTC)")
     private Optional<String> timezone = Optional.empty();
 

@@ -14,6 +14,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.TimeoutOption;
@@ -60,6 +61,7 @@ public final class BackupTargetForget implements ShellCommand, Validatable {
             completionCandidates = BackupTargetNames.class)
     private String name;
 
+    @Recorded
     @Parameters(index = "1..*", arity = "1..*", paramLabel = "BACKUP", description = "Backup IDs")
     private List<String> prefixes;
 

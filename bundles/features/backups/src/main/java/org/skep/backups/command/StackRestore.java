@@ -14,6 +14,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.TimeoutOption;
@@ -78,6 +79,7 @@ public final class StackRestore implements ShellCommand, Validatable {
             description = "Backup target (default: the target of the newest backup)")
     private String targetName = "";
 
+    @Recorded
     @Option(names = "--backup", paramLabel = "ID", description = "Backup from \"backup ls\" (default: the newest)")
     private String backupId = "";
 

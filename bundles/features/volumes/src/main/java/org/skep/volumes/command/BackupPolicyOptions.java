@@ -1,5 +1,6 @@
 package org.skep.volumes.command;
 
+import org.skep.api.command.Recorded;
 import org.skep.shell.commands.completion.BackupTargetNames;
 import org.skep.shell.commands.feature.RetentionOptions;
 import org.skep.shell.commands.value.DurationConverter;
@@ -17,6 +18,7 @@ public final class BackupPolicyOptions {
             description = "Backup target (default: the volume's target)")
     private String target;
 
+    @Recorded
     @Option(
             names = "--mode",
             paramLabel = "MODE",
@@ -29,6 +31,7 @@ public final class BackupPolicyOptions {
             description = "Shell command to run in the volume's task before the backup, such as a dump")
     private String before;
 
+    @Recorded
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",

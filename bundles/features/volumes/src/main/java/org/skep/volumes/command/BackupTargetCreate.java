@@ -11,6 +11,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Differences;
 import org.skep.api.command.IfNotExistsOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.control.Control;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class BackupTargetCreate implements ShellCommand {
 
+    @Recorded
     @Parameters(paramLabel = "TARGET", description = "Name of the target")
     private String name;
 

@@ -9,6 +9,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.TimeoutOption;
@@ -56,9 +57,11 @@ public final class VolumeBackup implements ShellCommand, Validatable {
     @Option(names = "--save", hidden = true)
     private boolean save;
 
+    @Recorded
     @Option(names = "--schedule", paramLabel = "CRON", hidden = true)
     private String schedule;
 
+    @Recorded
     @Option(names = "--schedule-timezone", paramLabel = "ZONE", hidden = true)
     private String timezone;
 

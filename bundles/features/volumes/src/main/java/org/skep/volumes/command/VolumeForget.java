@@ -10,6 +10,7 @@ import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.TimeoutOption;
@@ -46,9 +47,11 @@ public final class VolumeForget implements ShellCommand, Validatable {
             completionCandidates = VolumeNames.class)
     private String reference;
 
+    @Recorded
     @Parameters(index = "1..*", paramLabel = "SNAPSHOT", description = "Snapshot IDs")
     private List<String> ids = List.of();
 
+    @Recorded
     @Option(names = "--series", paramLabel = "SERIES", description = "Delete all snapshots of this series")
     private String series;
 

@@ -10,6 +10,7 @@ import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.DetachOption;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.TimeoutOption;
@@ -60,6 +61,7 @@ public final class VolumeRestore implements ShellCommand {
     @Mixin
     private TimeoutOption timeout = new TimeoutOption();
 
+    @Recorded
     @Option(names = "--snapshot", paramLabel = "ID", description = "Snapshot to restore (default: the newest)")
     private String snapshot = "";
 

@@ -14,6 +14,7 @@ import picocli.CommandLine.Spec;
 /** The flag {@code --filter} of a list whose keys are its fields. Add it with picocli's {@code @Mixin}. */
 public final class ColumnFilter {
 
+    @Recorded
     @Option(
             names = {"-f", "--filter"},
             paramLabel = "FIELD=VALUE",

@@ -5,6 +5,7 @@ import picocli.CommandLine.Option;
 /** The flags that all list commands share. Add them to a command with picocli's {@code @Mixin}. */
 public final class ListOptions {
 
+    @Recorded
     @Option(
             names = "--format",
             paramLabel = "FORMAT",

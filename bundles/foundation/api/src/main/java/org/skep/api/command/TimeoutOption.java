@@ -15,6 +15,7 @@ import picocli.CommandLine.Option;
  */
 public final class TimeoutOption {
 
+    @Recorded
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",

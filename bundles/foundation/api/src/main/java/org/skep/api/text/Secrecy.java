@@ -42,10 +42,10 @@ public final class Secrecy {
         return mask(words.stream().map(word -> maskRest(word).orElse(word)).collect(Collectors.joining(" ")));
     }
 
-    /** Returns the first word of a command line, with all arguments masked. */
+    /** Returns a command line's first word if the word is a plain name or path, and masks the rest. */
     public static String withoutArguments(String command) {
         String[] words = command.strip().split("\\s", 2);
-        return mask(words[0]) + (words.length > 1 ? " " + STARS : "");
+        return (words[0].matches("[\\w./+-]*") ? words[0] : STARS) + (words.length > 1 ? " " + STARS : "");
     }
 
     /** Masks the secrets in a text. A value ends where a shell word would end. */

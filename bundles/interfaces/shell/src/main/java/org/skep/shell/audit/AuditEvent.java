@@ -11,7 +11,7 @@ import java.util.Map;
 public record AuditEvent(Map<String, Object> fields) {
 
     /**
-     * @param command with secrets masked
+     * @param command with only the values that are declared as not secret
      * @param status the exit status
      */
     public static AuditEvent command(

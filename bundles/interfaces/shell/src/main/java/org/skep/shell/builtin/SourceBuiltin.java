@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Secret;
 import org.skep.api.command.StandardInput;
 import org.skep.api.file.IoReasons;
@@ -53,6 +54,7 @@ final class SourceBuiltin implements Builtin {
     @Option(names = "--check", description = "Report errors in syntax, commands and flags, and run nothing")
     private boolean check;
 
+    @Recorded
     @Parameters(paramLabel = "FILE", description = "File to run, or '-' for standard input")
     private String file;
 
@@ -75,7 +77,7 @@ final class SourceBuiltin implements Builtin {
         AtomicInteger worstStatus = new AtomicInteger();
         forEachCommand(session, keepGoing ? Optional.empty() : Optional.of(variables), command -> {
             if (echo && !command.text().isBlank()) {
-                session.out().print("swarm> " + InlineInput.maskSuspected(command.text()) + "\n");
+                session.out().print("swarm> " + InlineInput.mask(command.text()) + "\n");
             }
             int status = shell.run(command.text(), variables, scriptSession);
             boolean continues = status == 0 || keepGoing && !command.mayStartBlock();

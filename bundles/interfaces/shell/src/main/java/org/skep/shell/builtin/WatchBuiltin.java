@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import org.skep.api.SkepException;
 import org.skep.api.command.OptionsFirst;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session.Screen;
 import org.skep.shell.line.ShellLine;
 import org.skep.shell.line.Variables;
@@ -22,11 +23,13 @@ import picocli.CommandLine.Parameters;
 /** {@code watch COMMAND}: runs a command repeatedly. */
 @OptionsFirst
 @Command(name = "watch", description = "Run a command repeatedly until q or Ctrl-C")
-final class WatchBuiltin implements Builtin {
+public final class WatchBuiltin implements Builtin {
 
+    @Recorded
     @Option(names = "-n", paramLabel = "SECONDS", description = "Seconds between runs (default 2)")
     private double intervalSeconds = 2;
 
+    @Recorded
     @Option(
             names = {"-c", "--count"},
             paramLabel = "NUM",
@@ -44,7 +47,7 @@ final class WatchBuiltin implements Builtin {
                     "'" + intervalSeconds + "' is not a valid interval",
                     "set -n to between 0.1 and 86400 seconds");
         }
-        String line = ShellLine.of(words);
+        String line = line();
         int status = 0;
         for (int i = 0; i < count && !session.isExitRequested(); i++) {
             if (i > 0 && QuitKey.await(Duration.ofMillis((long) (intervalSeconds * 1000)), session.screen())) {
@@ -62,7 +65,11 @@ final class WatchBuiltin implements Builtin {
 
     @Override
     public List<String> check(ShellSession session, Interpreter shell) throws InterruptedException {
-        return shell.check(ShellLine.of(words), Variables.NONE, session);
+        return shell.check(line(), Variables.NONE, session);
+    }
+
+    public String line() {
+        return ShellLine.of(words);
     }
 
     private int runAndRedraw(String line, ShellSession session, Interpreter shell) throws InterruptedException {

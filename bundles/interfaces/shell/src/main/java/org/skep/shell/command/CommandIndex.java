@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -19,7 +20,7 @@ import org.skep.shell.line.Pipeline;
 /** A snapshot of the available commands, indexed by name and alias. */
 public final class CommandIndex {
 
-    private final Map<String, CommandEntry> byName = new TreeMap<>();
+    private final NavigableMap<String, CommandEntry> byName = new TreeMap<>();
 
     public CommandIndex(Collection<? extends CommandEntry> entries) {
         for (CommandEntry entry : entries) {
@@ -50,6 +51,19 @@ public final class CommandIndex {
     private static List<String> normalize(List<String> words) {
         return ComposeArguments.of(words.subList(Pipeline.countIgnoredWords(words), words.size()))
                 .words();
+    }
+
+    public CommandIndex without(String name) {
+        return new CommandIndex(byName.values().stream()
+                .filter(entry -> !entry.name().equals(name))
+                .toList());
+    }
+
+    /** Whether the words are a command's name or its first words. */
+    public boolean startsName(List<String> words) {
+        String text = String.join(" ", words);
+        String name = byName.ceilingKey(text);
+        return name != null && (name + " ").startsWith(text + " ");
     }
 
     /** Finds the command that the first words name. The longest match wins. */

@@ -1,12 +1,13 @@
 package org.skep.shell.command;
 
+import java.lang.reflect.AnnotatedElement;
 import java.util.List;
 import java.util.Map;
 import java.util.Stack;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.skep.api.command.Candidates;
 import org.skep.api.command.OptionsFirst;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Secret;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
@@ -47,7 +48,7 @@ public final class CommandModel {
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setOverwrittenOptionsAllowed(true)
                 .setStopAtPositional(command.getClass().isAnnotationPresent(OptionsFirst.class));
-        acceptsSecrets = hasSecretParameters() || secretOptions().findAny().isPresent();
+        acceptsSecrets = spec.args().stream().anyMatch(CommandModel::isSecret);
     }
 
     private CommandSpec createSpec() {
@@ -116,16 +117,15 @@ public final class CommandModel {
     }
 
     public static boolean isSecret(ArgSpec argument) {
-        return argument.userObject() instanceof java.lang.reflect.AnnotatedElement element
-                && element.isAnnotationPresent(Secret.class);
+        return argument.userObject() instanceof AnnotatedElement element && element.isAnnotationPresent(Secret.class);
     }
 
-    public Stream<String> secretOptions() {
-        return spec().options().stream().filter(CommandModel::isSecret).flatMap(option -> Stream.of(option.names()));
-    }
-
-    public boolean hasSecretParameters() {
-        return spec().positionalParameters().stream().anyMatch(CommandModel::isSecret);
+    /** An option that has no field declares its value as not secret with the user object {@code Recorded.class}. */
+    public static boolean isRecorded(ArgSpec argument) {
+        return Recorded.class.equals(argument.userObject())
+                || argument.userObject() instanceof AnnotatedElement element
+                        && !isSecret(argument)
+                        && (element.isAnnotationPresent(Recorded.class) || argument.completionCandidates() != null);
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.skep.api.SkepException;
+import org.skep.api.command.Recorded;
 import org.skep.api.text.Patience;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,15 +47,19 @@ public final class GrepFilter implements PipeFilter {
     @Option(names = "-o", description = "Print only the matching part of each line")
     private boolean onlyMatching;
 
+    @Recorded
     @Option(names = "-m", paramLabel = "NUM", description = "Stop after NUM matching lines")
     private int maxMatches = Integer.MAX_VALUE;
 
+    @Recorded
     @Option(names = "-A", paramLabel = "NUM", description = "Print NUM lines after each match")
     private int linesAfter;
 
+    @Recorded
     @Option(names = "-B", paramLabel = "NUM", description = "Print NUM lines before each match")
     private int linesBefore;
 
+    @Recorded
     @Option(names = "-C", paramLabel = "NUM", description = "Print NUM lines around each match")
     private int linesAround;
 

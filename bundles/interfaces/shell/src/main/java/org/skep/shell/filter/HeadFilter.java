@@ -1,6 +1,7 @@
 package org.skep.shell.filter;
 
 import java.util.function.Consumer;
+import org.skep.api.command.Recorded;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -8,6 +9,7 @@ import picocli.CommandLine.Option;
 @Command(name = "head", description = "Print the first lines")
 public final class HeadFilter implements PipeFilter {
 
+    @Recorded
     @Option(
             names = "-n",
             paramLabel = "NUM",

@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.skep.api.command.Recorded;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -28,6 +29,7 @@ public final class SortFilter implements PipeFilter {
     @Option(names = "-u", description = "Print equal lines once")
     private boolean unique;
 
+    @Recorded
     @Option(names = "-k", paramLabel = "NUM", description = "Start the sort key at field NUM")
     private int keyField = 1;
 

@@ -2,6 +2,7 @@ package org.skep.shell.filter;
 
 import java.util.function.Consumer;
 import org.skep.api.SkepException;
+import org.skep.api.command.Recorded;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -9,6 +10,7 @@ import picocli.CommandLine.Option;
 @Command(name = "tail", description = "Print the last lines")
 public final class TailFilter implements PipeFilter {
 
+    @Recorded
     @Option(
             names = "-n",
             paramLabel = "[+]NUM",

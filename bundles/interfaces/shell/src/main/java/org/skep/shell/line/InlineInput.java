@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.skep.api.text.Secrecy;
 import org.skep.shell.filter.PipeFilter;
 
-/** Masks the standard input that is part of a command line, because the input may be a secret. */
+/** Masks the standard input in a line that {@code source --echo} prints, because the input may be a secret. */
 public final class InlineInput {
 
     /** Finds a value whose quote or '#' hides the pipe from the parser, and a here-string. */
@@ -17,16 +17,8 @@ public final class InlineInput {
 
     private InlineInput() {}
 
-    /**
-     * Replaces the here-documents, and the text that is piped into a command. No command that runs is masked, except
-     * for {@code echo}, so the result is fit for the audit log.
-     */
+    /** Replaces here-documents, text that is piped into a command, and text that looks like either. */
     public static String mask(String text) {
-        return replace(text, findParsed(text));
-    }
-
-    /** Like {@link #mask}, and also replaces text that only looks like input. The result may hide commands. */
-    public static String maskSuspected(String text) {
         BitSet hidden = findParsed(text);
         Matcher value = UNPARSED_VALUE.matcher(text);
         while (value.find()) {

@@ -198,7 +198,7 @@ final class ShellLexer {
             } else if (isAt("{{")) {
                 readTemplateAction(word);
             } else {
-                // A single '&' stays in its word, so that a password with that character is masked completely.
+
                 if (isAt("&")) {
                     reportAmpersand();
                 }

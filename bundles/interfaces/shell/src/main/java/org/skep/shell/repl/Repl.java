@@ -42,7 +42,7 @@ public final class Repl {
     private final Terminal terminal;
     private final ShellSession session;
     private final CommandCompleter completer;
-    private final MaskedHistory history;
+    private final PromptHistory history;
     private final PromptLineReader reader;
     private final Supplier<List<StatusSource>> statusSources;
     private boolean tooLong;
@@ -59,7 +59,7 @@ public final class Repl {
         completer = new CommandCompleter(
                 () -> shell.commandIndex(session), prefix -> session.files().startingWith(prefix));
         statusSources = () -> shell.statusSources(session);
-        history = new MaskedHistory(shell::mask);
+        history = new PromptHistory(line -> session.principal().get(() -> shell.recordedText(line)));
         session.history(history::lines);
         session.markPrompt();
         reader = new PromptLineReader(terminal);
@@ -152,6 +152,11 @@ public final class Repl {
                     session.err()
                             .print("Error: nothing has run, because the lines after a command may be its input"
                                     + " (run the command first, and then paste the input)\n");
+                } else if (PromptHistory.lacksValue(line)) {
+                    failed = true;
+                    session.err()
+                            .print("Error: *** stands for a value that the history has omitted"
+                                    + " (type the value again, or write '***' in quotes)\n");
                 } else if (!line.isBlank()) {
                     run(line);
                 }

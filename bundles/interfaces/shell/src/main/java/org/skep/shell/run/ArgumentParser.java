@@ -11,6 +11,7 @@ import org.skep.api.command.ListOptions;
 import org.skep.api.command.Suggestions;
 import org.skep.api.command.Validatable;
 import org.skep.shell.command.CommandModel;
+import org.skep.shell.filter.PipeFilter;
 import org.skep.template.Template;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -30,7 +31,7 @@ final class ArgumentParser {
     private ArgumentParser() {}
 
     /** {@code head -5} means {@code head -n 5}, and {@code grep -5} means {@code grep -C 5}. */
-    static List<String> expandNumericFlags(CommandModel model, List<String> arguments) {
+    private static List<String> expandNumericFlags(CommandModel model, List<String> arguments) {
         Optional<String> flag =
                 Stream.of("-n", "-C").filter(name -> takesValue(model, name)).findFirst();
         int endOfOptions = arguments.indexOf("--");
@@ -57,13 +58,23 @@ final class ArgumentParser {
     }
 
     static CommandLine.ParseResult parse(CommandModel model, List<String> arguments) {
+        CommandLine.ParseResult parsed = parseOnly(model, arguments);
         try {
-            CommandLine.ParseResult parsed = model.line().parseArgs(arguments.toArray(String[]::new));
             if (!parsed.isUsageHelpRequested()) {
                 Validatable.validateAll(model.spec());
                 validateTemplates(model.spec());
             }
             return parsed;
+        } catch (ParameterException e) {
+            throw usageError(describe(e), model);
+        }
+    }
+
+    /** Like {@link #parse}, without the command's own validation. */
+    static CommandLine.ParseResult parseOnly(CommandModel model, List<String> arguments) {
+        List<String> words = model.command() instanceof PipeFilter ? expandNumericFlags(model, arguments) : arguments;
+        try {
+            return model.line().parseArgs(words.toArray(String[]::new));
         } catch (CommandLine.UnmatchedArgumentException e) {
             throw unmatchedArgumentError(e, model);
         } catch (CommandLine.MissingParameterException e) {

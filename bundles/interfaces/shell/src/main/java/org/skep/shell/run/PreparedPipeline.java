@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.file.IoReasons;
@@ -32,6 +33,10 @@ final class PreparedPipeline implements AutoCloseable {
 
     void add(PreparedStage stage) {
         stages.add(stage);
+    }
+
+    String recorded() {
+        return stages.stream().map(PreparedStage::recorded).collect(Collectors.joining(" | "));
     }
 
     private Plan plan(Optional<String> document, ShellSession session) {

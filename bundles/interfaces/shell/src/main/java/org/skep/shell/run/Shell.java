@@ -2,13 +2,11 @@ package org.skep.shell.run;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -29,8 +27,6 @@ import org.skep.shell.command.CommandEntry;
 import org.skep.shell.command.CommandIndex;
 import org.skep.shell.command.CommandModel;
 import org.skep.shell.command.CommandProvider;
-import org.skep.shell.filter.PipeFilter;
-import org.skep.shell.line.InlineInput;
 import org.skep.shell.line.Pipeline;
 import org.skep.shell.line.ShellLine;
 import org.skep.shell.line.ShellWord;
@@ -59,8 +55,7 @@ public final class Shell implements Interpreter {
     private final UserScopes scopes;
     private final List<CommandEntry> builtins = Builtins.all();
     private final OutcomeRenderer renderer;
-    private final Map<CommandEntry, CommandMasker.DeclaredSecrets> declaredSecrets =
-            Collections.synchronizedMap(new WeakHashMap<>());
+
     private volatile CachedIndex cachedIndex = new CachedIndex(List.of(), new CommandIndex(builtins));
 
     @Activate
@@ -83,8 +78,7 @@ public final class Shell implements Interpreter {
             line = ShellLine.parse(text, variables);
         } catch (SkepException e) {
             renderer.printError(e, session);
-            String start = text.substring(0, Math.min(text.length(), ShellLine.MAX_LENGTH));
-            auditCommand(session, InlineInput.maskSuspected(start), USAGE_ERROR, e.code(), Duration.ZERO);
+            auditCommand(session, recorder().commandWords(text), USAGE_ERROR, e.code(), Duration.ZERO);
             return USAGE_ERROR;
         }
         int status = 0;
@@ -100,11 +94,7 @@ public final class Shell implements Interpreter {
                         case AFTER_FAILURE -> status != 0;
                     };
             if (shouldRun) {
-                // The audit log shows what ran, so the log has the values of variables.
-                String audited = variables.equals(Variables.NONE)
-                        ? text.substring(pipeline.start(), pipeline.end())
-                        : pipeline.quoted();
-                status = runAudited(pipeline, audited, session);
+                status = runAudited(pipeline, session);
             }
             if (session.isExitRequested()) {
                 break;
@@ -134,7 +124,8 @@ public final class Shell implements Interpreter {
         return errors;
     }
 
-    private int runAudited(Pipeline pipeline, String text, ShellSession session) throws InterruptedException {
+    private int runAudited(Pipeline pipeline, ShellSession session) throws InterruptedException {
+        AtomicReference<String> recorded = new AtomicReference<>();
         long start = System.nanoTime();
         Result result = new Result(FAILED, "interrupted");
         try {
@@ -142,23 +133,27 @@ public final class Shell implements Interpreter {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            result = runCatchingErrors(pipeline, session);
+            result = runCatchingErrors(pipeline, session, recorded::set);
             return result.status();
         } finally {
             session.out().flush();
+            String text = Objects.requireNonNullElseGet(
+                    recorded.get(), () -> recorder().describe(pipeline));
             auditCommand(
                     session, text, result.status(), result.auditResult(), Duration.ofNanos(System.nanoTime() - start));
         }
     }
 
     private void auditCommand(ShellSession session, String text, int status, String result, Duration duration) {
-        audit.record(AuditEvent.command(
-                session.user(), session.origin(), session.key(), mask(text), status, result, duration));
+        audit.record(
+                AuditEvent.command(session.user(), session.origin(), session.key(), text, status, result, duration));
     }
 
-    private Result runCatchingErrors(Pipeline pipeline, ShellSession session) throws InterruptedException {
+    private Result runCatchingErrors(Pipeline pipeline, ShellSession session, Consumer<String> recorded)
+            throws InterruptedException {
         try {
-            int status = session.principal().<Integer, RuntimeException>run(() -> runPipeline(pipeline, session));
+            int status =
+                    session.principal().<Integer, RuntimeException>run(() -> runPipeline(pipeline, session, recorded));
             return new Result(status, status == 0 ? "ok" : "failed");
         } catch (UsageException e) {
             renderer.printError(e.getMessage(), session);
@@ -183,8 +178,10 @@ public final class Shell implements Interpreter {
         }
     }
 
-    private int runPipeline(Pipeline pipeline, ShellSession session) throws InterruptedException {
+    private int runPipeline(Pipeline pipeline, ShellSession session, Consumer<String> recorded)
+            throws InterruptedException {
         try (PreparedPipeline prepared = prepare(pipeline, session)) {
+            recorded.accept(prepared.recorded());
             return prepared.run(pipeline.input(), session, this::execute);
         }
     }
@@ -220,7 +217,7 @@ public final class Shell implements Interpreter {
         if (words.equals(List.of("--version")) || words.equals(List.of("-v"))) {
             words = VERSION_COMMAND;
         }
-        Optional<CommandIndex.Match> match = matcher(index).apply(words);
+        Optional<CommandIndex.Match> match = match(index, words);
         if (match.isEmpty()) {
             return prepareGroupHelp(words, commandIndex(session), session);
         }
@@ -229,29 +226,28 @@ public final class Shell implements Interpreter {
         CommandEntry.Lease lease = entry.open();
         try {
             CommandModel model = lease.model();
-            List<String> arguments = match.get().arguments(words);
-            if (lease.command() instanceof PipeFilter) {
-                arguments = ArgumentParser.expandNumericFlags(model, arguments);
-            }
-            CommandLine.ParseResult parsed = ArgumentParser.parse(model, arguments);
+            CommandLine.ParseResult parsed =
+                    ArgumentParser.parse(model, match.get().arguments(words));
             ParsedArguments received = new ParsedArguments(stage, model, parsed);
             new ValueFlagCheck(received).run();
             unreplaced.check(received);
             Object command =
                     parsed.isUsageHelpRequested() ? new HelpText(model.usage(session.width())) : lease.command();
-            return new PreparedStage(entry.name(), command, new NameSuggestions(parsed.matchedArgs()), lease::close);
+            return new PreparedStage(
+                    entry.name(),
+                    command,
+                    new RecordedCommand(model, parsed).text(),
+                    new NameSuggestions(parsed.matchedArgs()),
+                    lease::close);
         } catch (RuntimeException | Error e) {
             lease.close();
             throw e;
         }
     }
 
-    /** Finds unavailable commands too. Listing those is slow, so a matcher does that at most once. */
-    private Function<List<String>, Optional<CommandIndex.Match>> matcher(CommandIndex index) {
-        AtomicReference<CommandIndex> unavailable = new AtomicReference<>();
-        return words -> index.match(words).or(() -> unavailable
-                .updateAndGet(listed -> listed == null ? new CommandIndex(commands.unavailableEntries()) : listed)
-                .match(words));
+    /** Finds unavailable commands too. */
+    private Optional<CommandIndex.Match> match(CommandIndex index, List<String> words) {
+        return index.match(words).or(() -> new CommandIndex(commands.unavailableEntries()).match(words));
     }
 
     private static PreparedStage prepareGroupHelp(List<String> words, CommandIndex index, ShellSession session) {
@@ -285,7 +281,7 @@ public final class Shell implements Interpreter {
         if (words.isEmpty()) {
             return CommandListing.overview(index, all, session);
         }
-        Optional<CommandIndex.Match> match = matcher(commandIndex()).apply(words);
+        Optional<CommandIndex.Match> match = match(commandIndex(), words);
         if (match.isPresent() && match.get().wordCount() == words.size()) {
             requireRole(match.get().entry(), session);
             return match.get().entry().withModel(model -> model.usage(session.width()));
@@ -322,26 +318,13 @@ public final class Shell implements Interpreter {
                 .toList();
     }
 
-    /** Masks the secrets in a command line, for the history and the audit log. */
-    public String mask(String line) {
-        return new CommandMasker(matcher(commandIndex()), match -> declaredSecrets(match.entry())).mask(line);
+    /** Returns the text of a line for the stored history. */
+    public String recordedText(String line) {
+        return recorder().describe(line);
     }
 
-    /**
-     * Returns the arguments that a command declares as secret. The result is cached, because building a command's model
-     * for every masked line would take as long as running the command.
-     */
-    private Optional<CommandMasker.DeclaredSecrets> declaredSecrets(CommandEntry entry) {
-        CommandMasker.DeclaredSecrets declared = declaredSecrets.get(entry);
-        if (declared == null) {
-            try {
-                declared = entry.withModel(CommandMasker.DeclaredSecrets::of);
-            } catch (SkepException e) {
-                return Optional.empty();
-            }
-            declaredSecrets.put(entry, declared);
-        }
-        return Optional.of(declared);
+    private LineRecorder recorder() {
+        return new LineRecorder(commandIndex());
     }
 
     /** An index and the list of commands that it was built from. */

@@ -157,12 +157,12 @@ class BatchTest {
                         "secret create pw - # db",
                         "secret create pw - -l a=b",
                         "login --password-stdin"))
-                .allSatisfy(command -> assertThat(InlineInput.maskSuspected(command + "\nhunter2\n"))
-                        .isEqualTo(command + "\n***"))
+                .allSatisfy(command ->
+                        assertThat(InlineInput.mask(command + "\nhunter2\n")).isEqualTo(command + "\n***"))
                 .allMatch(command -> TerminalInput.hasPastedValue(command + "\nhunter2"));
         assertThat(TerminalInput.hasPastedValue("echo a | secret create pw -\nnode ls"))
                 .isFalse();
-        assertThat(InlineInput.maskSuspected("node ls | awk")).isEqualTo("node ls | awk");
+        assertThat(InlineInput.mask("node ls | awk")).isEqualTo("node ls | awk");
     }
 
     @ParameterizedTest

@@ -507,37 +507,35 @@ class ShellTest {
             quoteCharacter = '`',
             delimiterString = " => ",
             value = {
-                "swarm join --token hunter2 host => swarm join --token *** host",
-                "swarm join --token=hunter2 => swarm join --token=***",
-                "swarm join -thunter2 host => swarm join -t*** host",
-                "docker swarm join -t 'hunter 2' | grep x => docker swarm join -t *** | grep x",
-                "node ls; swarm join --token hunter2 && echo b => node ls; swarm join --token *** && echo b",
-                "watch -n 5 swarm join --token hunter2 => watch -n 5 swarm join --token ***",
-                "watch 'swarm join --token hunter2' => watch 'swarm join --token ***'",
-                "service create -e DB_PASSWORD=hunter2 -e A=b img => service create -e DB_PASSWORD=*** -e A=b img",
-                "service create --env=DB_PASSWORD=hunter2 img => service create --env=DB_PASSWORD=*** img",
-                "service create -e 'DB_PASSWORD=hunter 2' img => service create -e DB_PASSWORD=*** img",
-                "service create -e 'DB_PASSWORD=hun;t&e|r2' img => service create -e DB_PASSWORD=*** img",
-                "service create --env=DB_PASSWORD=hunter,2 img => service create --env=DB_PASSWORD=*** img",
-                "service create --mount a=b,token=x,ro => service create --mount a=b,token=***,ro",
-                "service create --secret=key --env TOKEN=x img => service create --secret=key --env TOKEN=*** img",
-                "service create --name a img run --secret=hunter2 => service create --name a img run --secret=***",
-                "nosuch 'A=b c' token=\"x y\" => nosuch 'A=b c' token=***",
-                "echo SWMTKN-1-abc-def => echo SWMTKN-***",
-                "task exec db.1 psql -c 'password hunter2' | wc => task exec db.1 psql *** *** | wc",
-                "task exec -u root db.1 -- mysql -phunter2 => task exec -u root db.1 -- mysql ***",
-                "watch task exec db.1 redis-cli -a hunter2 => watch task exec db.1 redis-cli *** ***",
-                "task exec db.1 'mysql -phunter2' => task exec db.1 mysql ***",
+                "swarm join --token hunter2 => swarm join --token ***",
+                "swarm join --token=hunter2 => swarm join --token ***",
+                "swarm join -thunter2 => swarm join --token ***",
+                "docker swarm join -t 'hunter 2' | grep x => swarm join -t *** | grep ***",
+                "node ls; swarm join --token hunter2 && echo b => node ls; swarm join --token *** && echo ***",
+                "watch -n 5 swarm join --token hunter2 => watch -n 5 ***",
+                "watch 'node ls | head -3' => watch 'node ls | head -n 3'",
+                "service create --name a --secret hunter2 img => service create --name a --secret *** ***",
+                "service create --secret a --name a img => service create --secret *** --name a ***",
+                "size hunter2 => size ***",
+                "size - => size -",
+                "echo hun;ter2 | size - => echo ***; *** | size *** # COMMAND_UNKNOWN",
+                "echo hunter2 | => echo *** # LINE_INVALID",
+                "node ls # hunter2 => node ls",
+                "node lss hunter2 => node *** # COMMAND_UNKNOWN",
+                "node ls --tokn hunter2 => node ls *** # ARGUMENTS_INVALID",
+                "node ls --tokn hunter2 --help => node ls --help",
+                "hunter2 => *** # COMMAND_UNKNOWN",
+                "task exec db.1 psql -c 'password hunter2' | wc => task exec db.1 psql *** | wc",
+                "task exec db.1 -- mysql -phunter2 => task exec db.1 mysql ***",
+                "task exec db.1 PW=hunter2 psql => task exec db.1 *** ***",
                 "task exec db.1 sh => task exec db.1 sh",
-                "swarm join --token 'hunter2 => swarm join --token ***",
-                "swarm join --token hun&ter2 host => swarm join --token *** host",
-                "swarm join --token &hunter2 => swarm join --token ***",
-                "swarm join --token h\uFFFDnter2 => swarm join --token ***",
-                "node ls & swarm join --token hunter2 => node ls & swarm join --token ***",
-                "node ls --format '{{.A}}' => node ls --format '{{.A}}'",
+                "swarm join --token 'hunter2 => swarm join *** # LINE_UNCLOSED",
+                "swarm join --token hun<<ter2 => swarm join *** # LINE_UNCLOSED",
+                "swarm join --token hun&ter2 => swarm join *** # LINE_INVALID",
+                "node ls -q=false --format '{{.A}} x' => node ls --quiet=false --format '{{.A}} x'",
             })
-    void secretsAreMasked(String line, String masked) {
-        assertThat(session.shell.mask(line)).isEqualTo(masked);
+    void recordsOnlyDeclaredText(String line, String masked) {
+        assertThat(session.shell.recordedText(line)).isEqualTo(masked);
     }
 
     @ParameterizedTest
@@ -559,15 +557,15 @@ class ShellTest {
     void masksLongLinesQuickly(String part) {
         String line = "echo " + part.repeat(60_000 / part.length());
 
-        String masked = assertTimeoutPreemptively(Duration.ofSeconds(30), () -> session.shell.mask(line));
+        String masked = assertTimeoutPreemptively(Duration.ofSeconds(30), () -> session.shell.recordedText(line));
 
         assertThat(masked).startsWith("echo ");
     }
 
     @Test
     void secretsAreMaskedInLinesThatAreTooLong() {
-        assertThat(session.shell.mask("swarm join --token hunter2 " + "x".repeat(70_000)))
-                .startsWith("swarm join --token *** xxx");
+        assertThat(session.shell.recordedText("swarm join --token hunter2 " + "x".repeat(70_000)))
+                .isEqualTo("swarm join *** # LINE_INVALID");
     }
 
     @Test

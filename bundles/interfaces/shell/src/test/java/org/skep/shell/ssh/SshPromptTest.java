@@ -77,6 +77,31 @@ class SshPromptTest extends SshServerSetup {
     }
 
     @Test
+    void mistypedLineIsRecalledOnlyInItsConnection() throws Exception {
+        assertThat(typeAtPrompt("cho hunter2 | wc -c\r\u0010\u0001e\r"))
+                .contains("unknown command")
+                .containsPattern("\\D8\r");
+        assertThat(state.resolve("history/local")).hasContent("*** | wc *** # COMMAND_UNKNOWN\necho *** | wc -c");
+
+        assertThat(typeAtPrompt("\u0010\r")).contains("the history has omitted").doesNotContain("hunter2");
+        assertThat(state.resolve("log/audit.log")).content().doesNotContain("hunter2");
+    }
+
+    private String typeAtPrompt(String keys) throws Exception {
+        try (ClientSession session = login("local", localKey());
+                ChannelShell channel = session.createShellChannel()) {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            channel.setPtyType("xterm");
+            channel.setOut(out);
+            channel.open().verify(60, TimeUnit.SECONDS);
+            eventually("the prompt appears", () -> text(out).contains("swarm>"));
+            type(channel, keys + " exit\r");
+            channel.waitFor(EnumSet.of(ClientChannelEvent.CLOSED), Duration.ofMinutes(1));
+            return text(out);
+        }
+    }
+
+    @Test
     void programReceivesRawInput() throws Exception {
         try (ClientSession session = login("local", localKey());
                 ChannelShell channel = session.createShellChannel()) {

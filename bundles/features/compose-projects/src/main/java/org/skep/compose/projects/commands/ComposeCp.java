@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -37,18 +38,21 @@ public final class ComposeCp implements ShellCommand, Validatable {
     @Mixin
     private ComposeProjectOptions project = new ComposeProjectOptions();
 
+    @Recorded
     @Option(
             names = "--index",
             paramLabel = "N",
             description = "Index of the container if the service has several replicas (default 1)")
     private int index = 1;
 
+    @Recorded
     @Parameters(
             index = "0",
             paramLabel = "SERVICE:PATH|PATH|-",
             description = "Source path; - reads a tar archive from standard input")
     private String from;
 
+    @Recorded
     @Parameters(
             index = "1",
             paramLabel = "SERVICE:PATH|PATH|-",

@@ -9,6 +9,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.RunsProgram;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -38,6 +39,7 @@ public final class ComposeExec implements ShellCommand {
     @Mixin
     private ComposeProjectOptions project = new ComposeProjectOptions();
 
+    @Recorded
     @Option(
             names = "--index",
             paramLabel = "N",
@@ -64,6 +66,7 @@ public final class ComposeExec implements ShellCommand {
             converter = TaskExec.EnvConverter.class)
     private List<EnvVar> env = new ArrayList<>();
 
+    @Recorded
     @Option(
             names = {"-u", "--user"},
             paramLabel = "USER",
@@ -71,12 +74,14 @@ public final class ComposeExec implements ShellCommand {
             converter = TaskExec.UserConverter.class)
     private String user = "";
 
+    @Recorded
     @Option(
             names = {"-w", "--workdir"},
             paramLabel = "DIR",
             description = "Working directory inside the container (default: the container's)")
     private String workdir = "";
 
+    @Recorded
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name from the Compose files")
     private String service;
 

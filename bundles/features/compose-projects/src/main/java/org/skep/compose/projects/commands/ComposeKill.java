@@ -9,6 +9,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.runtime.NodeContainers;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Option;
 @Command(name = "kill", description = "Force services to stop, or send them a signal")
 public final class ComposeKill extends ServicesCommand {
 
+    @Recorded
     @Option(
             names = {"-s", "--signal"},
             paramLabel = "SIGNAL",

@@ -7,6 +7,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.compose.projects.ProjectServices;
@@ -33,15 +34,18 @@ public final class ComposePort implements ShellCommand {
     @Option(names = "--protocol", paramLabel = "PROTOCOL", description = "Protocol: tcp, udp or sctp (default: tcp)")
     private Protocol protocol = Protocol.TCP;
 
+    @Recorded
     @Option(
             names = "--index",
             paramLabel = "N",
             description = "Index of the container if the service has several replicas (default 1)")
     private int index = 1;
 
+    @Recorded
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name from the Compose files")
     private String service;
 
+    @Recorded
     @Parameters(index = "1", paramLabel = "PORT", description = "Container port")
     private int port;
 

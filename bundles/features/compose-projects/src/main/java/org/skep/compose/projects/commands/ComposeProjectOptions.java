@@ -3,6 +3,7 @@ package org.skep.compose.projects.commands;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.skep.api.SkepException;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.StandardInput;
 import org.skep.api.swarm.ServiceOption;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Option;
 @StandardInput(StandardInput.Kind.SCRIPT)
 public final class ComposeProjectOptions {
 
+    @Recorded
     @Option(
             names = "--file",
             paramLabel = "FILE|-",
@@ -27,12 +29,14 @@ public final class ComposeProjectOptions {
                             + " Also \"compose -f FILE\"")
     private List<String> files = List.of();
 
+    @Recorded
     @Option(
             names = "--project-name",
             paramLabel = "NAME",
             description = "Project name (default: the directory name). Also \"compose -p NAME\"")
     private String name = "";
 
+    @Recorded
     @Option(
             names = "--project-directory",
             paramLabel = "DIRECTORY",
@@ -45,6 +49,7 @@ public final class ComposeProjectOptions {
             description = "Environment file to use instead of .env; repeatable")
     private List<String> envFiles = List.of();
 
+    @Recorded
     @Option(names = "--profile", paramLabel = "NAME", description = "Profile to enable; repeatable")
     private List<String> profiles = List.of();
 

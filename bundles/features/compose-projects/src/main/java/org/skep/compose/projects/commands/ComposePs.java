@@ -14,6 +14,7 @@ import org.skep.api.command.Column;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.ListOptions;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -58,12 +59,14 @@ public final class ComposePs extends ServicesCommand implements Validatable {
     @Option(names = "--services", description = "Print only the service names")
     private boolean onlyServices;
 
+    @Recorded
     @Option(
             names = "--status",
             paramLabel = "STATUS",
             description = "Filter by status, such as running, exited or paused")
     private List<String> statuses = List.of();
 
+    @Recorded
     @Option(names = "--filter", paramLabel = "KEY=VALUE", description = "Filter by a condition; the only key is status")
     private List<String> filters = List.of();
 

@@ -12,6 +12,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.RunsProgram;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
@@ -46,15 +47,18 @@ public final class ComposeRun implements ShellCommand {
     @Mixin
     private ComposeProjectOptions project = new ComposeProjectOptions();
 
+    @Recorded
     @Option(names = "--name", paramLabel = "NAME", description = "Container name (default: generated)")
     private String name = "";
 
+    @Recorded
     @Option(
             names = {"-v", "--volume"},
             paramLabel = "SOURCE:TARGET[:ro]",
             description = "Mount a project volume or a host path; repeatable")
     private List<String> volumes = new ArrayList<>();
 
+    @Recorded
     @Option(
             names = {"-p", "--publish"},
             paramLabel = "[ADDRESS:]PORT:PORT",
@@ -80,6 +84,7 @@ public final class ComposeRun implements ShellCommand {
             converter = TaskExec.EnvConverter.class)
     private List<EnvVar> env = new ArrayList<>();
 
+    @Recorded
     @Option(
             names = {"-u", "--user"},
             paramLabel = "USER",
@@ -87,6 +92,7 @@ public final class ComposeRun implements ShellCommand {
             converter = TaskExec.UserConverter.class)
     private String user = "";
 
+    @Recorded
     @Option(
             names = {"-w", "--workdir"},
             paramLabel = "DIR",
@@ -114,6 +120,7 @@ public final class ComposeRun implements ShellCommand {
         // Accepted for compatibility with Docker Compose.
     }
 
+    @Recorded
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name from the Compose files")
     private String service;
 

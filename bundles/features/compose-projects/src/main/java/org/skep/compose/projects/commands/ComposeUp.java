@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.Validatable;
@@ -59,6 +60,7 @@ public final class ComposeUp implements ShellCommand, Validatable {
     @Option(names = "--wait", description = "Like --detach, but also wait for the containers to be healthy")
     private boolean waitForHealth;
 
+    @Recorded
     @Option(
             names = "--wait-timeout",
             paramLabel = "SECONDS",
@@ -87,6 +89,7 @@ public final class ComposeUp implements ShellCommand, Validatable {
     @Option(names = "--remove-orphans", description = "Remove services that are no longer in the Compose files")
     private boolean removeOrphans;
 
+    @Recorded
     @Option(
             names = "--scale",
             paramLabel = "SERVICE=REPLICAS",
@@ -100,6 +103,7 @@ public final class ComposeUp implements ShellCommand, Validatable {
     @Option(names = "--abort-on-container-exit", description = "Stop all containers when any container exits")
     private boolean abortOnExit;
 
+    @Recorded
     @Option(
             names = "--exit-code-from",
             paramLabel = "SERVICE",
@@ -117,6 +121,7 @@ public final class ComposeUp implements ShellCommand, Validatable {
     @Option(names = "--dry-run", description = "Show the changes without applying them")
     private boolean dryRun;
 
+    @Recorded
     @Parameters(paramLabel = "SERVICE", description = "Services to start, along with their dependencies (default: all)")
     private List<String> services = List.of();
 

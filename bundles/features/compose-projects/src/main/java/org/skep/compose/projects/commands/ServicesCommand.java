@@ -1,6 +1,7 @@
 package org.skep.compose.projects.commands;
 
 import java.util.List;
+import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.compose.projects.ProjectServices;
@@ -14,6 +15,7 @@ abstract class ServicesCommand implements ShellCommand {
     @Mixin
     ComposeProjectOptions project = new ComposeProjectOptions();
 
+    @Recorded
     @Parameters(paramLabel = "SERVICE", description = "Service names from the Compose files (default: all)")
     List<String> services = List.of();
 

@@ -2,11 +2,13 @@ package org.skep.compose.projects.commands;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.skep.api.command.Recorded;
 import picocli.CommandLine.Option;
 
 /** The {@code --timeout} option of commands that stop containers. */
 public final class StopTimeoutOption {
 
+    @Recorded
     @Option(
             names = {"-t", "--timeout"},
             paramLabel = "SECONDS",
