@@ -28,7 +28,8 @@ public final class UserKeyLs implements ShellCommand {
     private static final List<Column<UserKey>> COLUMNS = List.of(
             Column.of("FINGERPRINT", "Fingerprint", UserKey::fingerprint),
             Column.of("TYPE", "Type", UserKey::type),
-            Column.of("COMMENT", "Comment", UserKey::comment));
+            Column.of("COMMENT", "Comment", UserKey::comment),
+            Column.of("OPTIONS", "Options", key -> key.options().toString()));
 
     @Mixin
     private ListOptions options = new ListOptions();

@@ -163,13 +163,20 @@ public final class UserManagement {
     void removeKey(String name, String reference, Session session) {
         String fingerprint = UserKey.select(keys(name), reference, name).fingerprint();
         for (User user : findByName(name)) {
-            if (user.keys().stream().noneMatch(key -> key.fingerprint().equals(fingerprint))) {
+            Optional<UserKey> removed = user.keys().stream()
+                    .filter(key -> key.fingerprint().equals(fingerprint))
+                    .findFirst();
+            if (removed.isEmpty()) {
                 continue;
             }
             if (user.local()) {
                 localUsers.removeKey(name, fingerprint);
             } else {
-                change(name, UserChange.newBuilder().setRemoveCredential(fingerprint), session);
+                change(
+                        name,
+                        UserChange.newBuilder()
+                                .setRemoveCredential(removed.get().stored().getFingerprint()),
+                        session);
             }
         }
     }
@@ -204,7 +211,7 @@ public final class UserManagement {
     }
 
     boolean hasKey(String name, UserKey key) {
-        return keys(name).stream().anyMatch(stored -> stored.fingerprint().equals(key.fingerprint()));
+        return keys(name).stream().anyMatch(key::isEquivalent);
     }
 
     /** Returns the swarm user if there is one, and otherwise the local user. */

@@ -77,6 +77,27 @@ class UserCommandsTest {
     }
 
     @Test
+    void acceptsPuttyFilesAndInlineOptions() {
+        String data = key.split(" ")[1];
+        String putty = String.join(
+                "\r\n",
+                "---- BEGIN SSH2 PUBLIC KEY ----",
+                "Comment: \"eddsa-\\",
+                "key\"",
+                data.substring(0, 64),
+                data.substring(64),
+                "---- END SSH2 PUBLIC KEY ----");
+        CommandRunner.run(
+                new UserAdd(management(null)), new FakeSession().file("putty", putty), "anna", "--key", "putty");
+        run(new UserAdd(management(null)), "ben", "--key", "restrict " + key);
+
+        assertThat(run(new UserKeyLs(management(null)), "anna")).contains("eddsa-key");
+        assertThat(run(new UserKeyLs(management(null)), "ben")).contains("restrict");
+        assertThat(management(null).hasKey("anna", UserKey.parse("restrict " + key)))
+                .isFalse();
+    }
+
+    @Test
     void repeatsAdditionsAndRemovals() {
         run(new UserAdd(management(null)), "--if-not-exists", "anna");
         String fingerprint = run(new UserKeyAdd(management(null)), "--if-not-exists", "anna", "key.pub");
@@ -241,8 +262,8 @@ class UserCommandsTest {
         NodeUsers all = new NodeUsers(users);
 
         assertThat(run(new UserLs(all)).replaceAll(" +", " ")).contains("anna viewer 0 local", "anna admin 1 swarm");
-        assertThat(all.role("anna", UserKey.parse(key).fingerprint())).contains(Role.ADMIN);
-        assertThat(all.role("anna", "SHA256:other")).isEmpty();
+        assertThat(all.role("anna", UserKey.parse(key))).contains(Role.ADMIN);
+        assertThat(all.role("anna", UserKey.parse("restrict " + key))).isEmpty();
         assertThat(all.role("anna")).contains(Role.VIEWER);
 
         run(new UserRm(management(null)), "anna");

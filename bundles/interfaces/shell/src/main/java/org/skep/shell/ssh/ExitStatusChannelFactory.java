@@ -2,6 +2,7 @@ package org.skep.shell.ssh;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import org.apache.sshd.common.channel.RequestHandler;
 import org.apache.sshd.common.io.IoWriteFuture;
 import org.apache.sshd.common.session.Session;
 import org.apache.sshd.common.util.buffer.Buffer;
@@ -36,6 +37,13 @@ final class ExitStatusChannelFactory extends ChannelSessionFactory {
             unsentPackets.add(bytes);
             write.addListener(finished -> unsentPackets.remove(bytes));
             return write;
+        }
+
+        @Override
+        protected RequestHandler.Result handlePtyReq(Buffer buffer, boolean wantReply) throws IOException {
+            return SshAuthenticator.allowsTerminal(getSession())
+                    ? super.handlePtyReq(buffer, wantReply)
+                    : RequestHandler.Result.ReplyFailure;
         }
 
         /** Sends exit status 0 and EOF. */

@@ -3,11 +3,18 @@ package org.skep.shell.ssh;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.PublicKey;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.sshd.common.AttributeRepository.AttributeKey;
+import org.apache.sshd.common.config.keys.AuthorizedKeyEntry;
 import org.apache.sshd.common.config.keys.KeyUtils;
+import org.apache.sshd.common.config.keys.PublicKeyEntry;
+import org.apache.sshd.common.config.keys.u2f.SecurityKeyPublicKey;
 import org.apache.sshd.common.session.Session;
 import org.apache.sshd.common.session.SessionListener;
+import org.apache.sshd.server.auth.pubkey.AuthorizedKeyEntriesPublickeyAuthenticator;
 import org.apache.sshd.server.auth.pubkey.PublickeyAuthenticator;
 import org.apache.sshd.server.session.ServerSession;
 import org.skep.api.ErrorCodes;
@@ -17,20 +24,23 @@ import org.skep.shell.audit.Audit;
 import org.skep.shell.audit.AuditEvent;
 import org.skep.shell.session.SessionIdentity;
 import org.skep.shell.users.FileUsers;
+import org.skep.shell.users.KeyOptions;
 import org.skep.shell.users.NodeUsers;
+import org.skep.shell.users.UserKey;
 
 /** Authenticates SSH public keys, and records logins, logouts and failed logins in the audit log. */
 final class SshAuthenticator implements PublickeyAuthenticator, SessionListener {
 
-    private static final AttributeKey<String> ACCEPTED_FINGERPRINT = new AttributeKey<>();
-    private static final AttributeKey<String> REJECTED_FINGERPRINT = new AttributeKey<>();
-    private static final AttributeKey<String> ATTEMPTED_USER = new AttributeKey<>();
+    private static final AttributeKey<Attempt> ATTEMPT = new AttributeKey<>();
     private static final AttributeKey<Boolean> KEYS_EXCHANGED = new AttributeKey<>();
     private static final AttributeKey<Boolean> AUTHENTICATED = new AttributeKey<>();
 
     private final NodeUsers users;
     private final PublicKey localKey;
     private final Audit audit;
+
+    /** @param objections why the registered keys with the same fingerprint have not permitted the login */
+    private record Attempt(OfferedKey offered, Optional<UserKey> accepted, List<String> objections) {}
 
     /** @param localKey the public key of the local {@code skep} client */
     SshAuthenticator(NodeUsers users, PublicKey localKey, Audit audit) {
@@ -41,27 +51,59 @@ final class SshAuthenticator implements PublickeyAuthenticator, SessionListener 
 
     @Override
     public boolean authenticate(String user, PublicKey key, ServerSession session) {
-        boolean accepted =
-                user.equals(FileUsers.LOCAL) ? KeyUtils.compareKeys(localKey, key) : users.accepts(user, key);
-        // Save the user name for the audit log, because MINA sets the session's user name only after authentication
-        // succeeds.
-        session.setAttribute(ATTEMPTED_USER, user);
-        session.setAttribute(accepted ? ACCEPTED_FINGERPRINT : REJECTED_FINGERPRINT, KeyUtils.getFingerPrint(key));
-        return accepted;
+        OfferedKey offered = new OfferedKey(user, key, ((InetSocketAddress) session.getRemoteAddress()).getAddress());
+        List<UserKey> registered = keys(user, offered.fingerprint());
+        Optional<UserKey> accepted = registered.stream()
+                .filter(each -> offered.findObjection(each.options()).isEmpty())
+                .findFirst();
+        // A client offers all its keys, and the attempt with a registered key explains a failure best.
+        if (!registered.isEmpty() || session.getAttribute(ATTEMPT) == null) {
+            session.setAttribute(
+                    ATTEMPT,
+                    new Attempt(
+                            offered,
+                            accepted,
+                            registered.stream()
+                                    .flatMap(each -> offered.findObjection(each.options()).stream())
+                                    .toList()));
+        }
+        session.removeAttribute(AuthorizedKeyEntriesPublickeyAuthenticator.AUTHORIZED_KEY);
+        if (accepted.isPresent() && key instanceof SecurityKeyPublicKey<?>) {
+            // MINA reads no-touch-required and verify-required from this attribute.
+            AuthorizedKeyEntry entry = AuthorizedKeyEntry.parseAuthorizedKeyEntry(PublicKeyEntry.toString(key));
+            entry.setLoginOptions(accepted.get().options().values());
+            session.setAttribute(AuthorizedKeyEntriesPublickeyAuthenticator.AUTHORIZED_KEY, entry);
+        }
+        return accepted.isPresent();
+    }
+
+    private List<UserKey> keys(String user, String fingerprint) {
+        if (!user.equals(FileUsers.LOCAL)) {
+            return users.keys(user, fingerprint);
+        }
+        return KeyUtils.getFingerPrint(localKey).equals(fingerprint)
+                ? List.of(new UserKey(KeyUtils.getKeyType(localKey), fingerprint, "", KeyOptions.NONE))
+                : List.of();
+    }
+
+    static boolean allowsTerminal(Session session) {
+        Attempt login = session.getAttribute(ATTEMPT);
+        return login.offered().allowsTerminal()
+                && login.accepted().orElseThrow().options().allowsTerminal();
     }
 
     /** Returns the identity of an authenticated session. */
     static SessionIdentity identity(ServerSession session, NodeUsers users) {
         String user = session.getUsername();
-        String fingerprint = attribute(session, ACCEPTED_FINGERPRINT);
-        return new SessionIdentity(user, () -> role(user, fingerprint, users), origin(session), fingerprint);
+        UserKey key = session.getAttribute(ATTEMPT).accepted().orElseThrow();
+        return new SessionIdentity(user, () -> role(user, key, users), origin(session), key.fingerprint());
     }
 
-    private static Role role(String user, String fingerprint, NodeUsers users) {
+    private static Role role(String user, UserKey key, NodeUsers users) {
         if (user.equals(FileUsers.LOCAL)) {
             return Role.ADMIN;
         }
-        return users.role(user, fingerprint)
+        return users.role(user, key)
                 .orElseThrow(() -> SkepException.user(
                         ErrorCodes.USER_REMOVED, "user '" + user + "' may not use this node with this key", ""));
     }
@@ -72,34 +114,42 @@ final class SshAuthenticator implements PublickeyAuthenticator, SessionListener 
             session.setAttribute(KEYS_EXCHANGED, true);
         } else if (event == Event.Authenticated) {
             session.setAttribute(AUTHENTICATED, true);
-            audit.record(AuditEvent.session(
-                    "login", session.getUsername(), origin(session), attribute(session, ACCEPTED_FINGERPRINT), "ok"));
+            record("login", "ok", session);
         }
     }
 
     @Override
     public void sessionClosed(Session session) {
         if (session.getAttribute(AUTHENTICATED) != null) {
-            audit.record(AuditEvent.session(
-                    "logout", session.getUsername(), origin(session), attribute(session, ACCEPTED_FINGERPRINT), "ok"));
+            record("logout", "ok", session);
         } else if (session.getAttribute(KEYS_EXCHANGED) != null) {
-            String user = printable(attribute(session, ATTEMPTED_USER));
-            audit.record(AuditEvent.session(
-                    "login-failed", user, origin(session), attribute(session, REJECTED_FINGERPRINT), "refused"));
+            record("login-failed", "refused", session);
         }
     }
 
-    /** Sanitizes a user name that an unauthenticated client sent. */
+    private void record(String event, String result, Session session) {
+        Optional<Attempt> attempt = Optional.ofNullable(session.getAttribute(ATTEMPT));
+        Optional<OfferedKey> offered = attempt.map(Attempt::offered);
+        Map<String, Object> details = new LinkedHashMap<>(Map.of("result", result));
+        offered.flatMap(OfferedKey::certificateId).ifPresent(id -> details.put("certificate", printable(id)));
+        attempt.filter(failed ->
+                        failed.accepted().isEmpty() && !failed.objections().isEmpty())
+                .ifPresent(failed -> details.put("reason", failed.objections().get(0)));
+        audit.record(AuditEvent.detail(
+                event,
+                printable(offered.map(OfferedKey::user).orElse("")),
+                origin(session),
+                offered.map(OfferedKey::fingerprint).orElse(""),
+                details));
+    }
+
+    /** Sanitizes a name that an unauthenticated client sent. */
     private static String printable(String user) {
         return user.codePoints()
                 .limit(64)
                 .map(c -> Character.isISOControl(c) ? '?' : c)
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                 .toString();
-    }
-
-    private static String attribute(Session session, AttributeKey<String> key) {
-        return Optional.ofNullable(session.getAttribute(key)).orElse("");
     }
 
     private static String origin(Session session) {

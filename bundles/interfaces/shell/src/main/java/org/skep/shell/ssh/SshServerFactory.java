@@ -108,7 +108,15 @@ final class SshServerFactory {
                 BuiltinSignatures.nistp384,
                 BuiltinSignatures.nistp521,
                 BuiltinSignatures.rsaSHA512,
-                BuiltinSignatures.rsaSHA256));
+                BuiltinSignatures.rsaSHA256,
+                BuiltinSignatures.sk_ssh_ed25519,
+                BuiltinSignatures.sk_ecdsa_sha2_nistp256,
+                BuiltinSignatures.ed25519_cert,
+                BuiltinSignatures.nistp256_cert,
+                BuiltinSignatures.nistp384_cert,
+                BuiltinSignatures.nistp521_cert,
+                BuiltinSignatures.rsaSHA512_cert,
+                BuiltinSignatures.rsaSHA256_cert));
         server.setCipherFactories(List.of(
                 BuiltinCiphers.cc20p1305_openssh,
                 BuiltinCiphers.aes128gcm,

@@ -6,6 +6,8 @@ import java.security.PublicKey;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.sshd.common.config.keys.AuthorizedKeyEntry;
 import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.PublicKeyEntryResolver;
@@ -19,8 +21,18 @@ import org.skep.shell.keys.JdkEd25519;
  */
 record AuthorizedKey(PublicKey publicKey, UserKey key) {
 
-    private static final Set<String> ACCEPTED_TYPES =
-            Set.of("ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "ssh-rsa");
+    private static final Set<String> ACCEPTED_TYPES = Set.of(
+            "ssh-ed25519",
+            "ecdsa-sha2-nistp256",
+            "ecdsa-sha2-nistp384",
+            "ecdsa-sha2-nistp521",
+            "ssh-rsa",
+            "sk-ssh-ed25519@openssh.com",
+            "sk-ecdsa-sha2-nistp256@openssh.com");
+    /** MINA's own search for the end of the options fails if the comment has a quote. */
+    private static final Pattern OPTIONS =
+            Pattern.compile("((?:[^\\s\"]++|\"(?:\\\\.|[^\"])*+\")++)\\s++(?=(?:ssh|ecdsa|sk)-\\S++\\s++AAAA)");
+
     private static final int MIN_RSA_BITS = 2048;
     private static final int MAX_LINE_LENGTH = 16 * 1024;
     private static final String FORMAT_HINT = "expected a line such as 'ssh-ed25519 AAAA... me@host'";
@@ -47,12 +59,13 @@ record AuthorizedKey(PublicKey publicKey, UserKey key) {
         if (line.length() > MAX_LINE_LENGTH || line.indexOf('\n') >= 0) {
             throw invalid("a key must be a single line of at most 16 KiB", FORMAT_HINT);
         }
-        AuthorizedKeyEntry entry = parseEntry(line);
-        if (!entry.getLoginOptions().isEmpty()) {
+        Matcher prefix = OPTIONS.matcher(line);
+        boolean hasOptions = prefix.lookingAt();
+        KeyOptions options = hasOptions ? parseOptions(prefix.group(1)).validate() : KeyOptions.NONE;
+        AuthorizedKeyEntry entry = parseEntry(line.substring(hasOptions ? prefix.end() : 0));
+        if (entry.getKeyType().contains("-cert-")) {
             throw invalid(
-                    "options such as '"
-                            + entry.getLoginOptions().keySet().iterator().next() + "' are not supported",
-                    "remove the options from the line");
+                    "that is a certificate", "add the public key of its authority, as 'cert-authority TYPE AAAA...'");
         }
         if (!ACCEPTED_TYPES.contains(entry.getKeyType())) {
             throw invalid("keys of type '" + entry.getKeyType() + "' are not accepted", "use Ed25519, ECDSA or RSA");
@@ -63,18 +76,26 @@ record AuthorizedKey(PublicKey publicKey, UserKey key) {
             throw invalid("the RSA key has only " + bits + " bits", "at least " + MIN_RSA_BITS + " are needed");
         }
         String comment = entry.getComment() == null ? "" : entry.getComment();
-        return Optional.of(
-                new AuthorizedKey(key, new UserKey(entry.getKeyType(), KeyUtils.getFingerPrint(key), comment)));
+        return Optional.of(new AuthorizedKey(
+                key, new UserKey(entry.getKeyType(), KeyUtils.getFingerPrint(key), comment, options)));
     }
 
     static AuthorizedKey parseRequired(String text) {
         return parse(text).orElseThrow(() -> invalid("the input contains no key", FORMAT_HINT));
     }
 
+    private static KeyOptions parseOptions(String text) {
+        try {
+            return KeyOptions.parse(text);
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw invalid("the options are invalid: " + e.getMessage(), "write them like restrict,from=\"10.0.0.0/8\"");
+        }
+    }
+
     private static AuthorizedKeyEntry parseEntry(String line) {
         try {
             AuthorizedKeyEntry entry = AuthorizedKeyEntry.parseAuthorizedKeyEntry(line);
-            if (entry != null) {
+            if (entry != null && entry.getLoginOptions().isEmpty()) {
                 return entry;
             }
         } catch (RuntimeException e) {
@@ -100,7 +121,7 @@ record AuthorizedKey(PublicKey publicKey, UserKey key) {
         throw invalid("that is not a public key", FORMAT_HINT);
     }
 
-    private static SkepException invalid(String message, String hint) {
+    static SkepException invalid(String message, String hint) {
         return SkepException.user("KEY_INVALID", message, hint);
     }
 }

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -114,12 +113,6 @@ public final class FileUsers implements Users {
         }
     }
 
-    /** Whether the user may log in with this key. */
-    public boolean accepts(String name, PublicKey key) {
-        return role(name).isPresent()
-                && keys(name).stream().anyMatch(stored -> KeyUtils.compareKeys(stored.publicKey(), key));
-    }
-
     /** Whether the key with this fingerprint is still authorized for the user. */
     public boolean accepts(String name, String fingerprint) {
         return role(name).isPresent()
@@ -134,7 +127,7 @@ public final class FileUsers implements Users {
                         .anyMatch(stored -> stored.fingerprint().equals(fingerprint));
     }
 
-    private Optional<User> find(String name) {
+    Optional<User> find(String name) {
         return role(name).map(role -> new User(name, role, allKeys(name), true));
     }
 
@@ -157,7 +150,8 @@ public final class FileUsers implements Users {
         return readLines(directory.resolve(name).resolve(CERTIFICATES_FILE)).stream()
                 .map(line -> line.strip().split(" ", 2))
                 .filter(words -> !words[0].isEmpty())
-                .map(words -> new UserKey(CERTIFICATE_TYPE, words[0], words.length > 1 ? words[1] : ""))
+                .map(words ->
+                        new UserKey(CERTIFICATE_TYPE, words[0], words.length > 1 ? words[1] : "", KeyOptions.NONE))
                 .toList();
     }
 

@@ -1,13 +1,11 @@
 package org.skep.shell.users;
 
 import java.io.IOException;
-import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.sshd.common.config.keys.KeyUtils;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -16,6 +14,7 @@ import org.skep.api.command.StackScope;
 import org.skep.api.file.IoReasons;
 import org.skep.control.access.UserRules;
 import org.skep.protocol.access.SwarmAccess;
+import org.skep.protocol.access.SwarmUser;
 import org.skep.shell.keys.JdkEd25519;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,27 +40,39 @@ public final class NodeUsers implements UserScopes {
 
     /** Sorted by name. */
     public List<User> list() {
-        Stream<User> swarm = UserRules.all(swarm())
-                .map(user -> new User(
-                        user.getName(),
-                        UserRules.role(user.getRole()),
-                        user.getCredentialsList().stream().map(UserKey::of).toList(),
-                        false,
-                        new StackScope(user.getStacksList())));
+        Stream<User> swarm = UserRules.all(swarm()).map(NodeUsers::toUser);
         return Stream.concat(local.list().stream(), swarm)
                 .sorted(Comparator.comparing(User::name))
                 .toList();
     }
 
-    /** Whether the user may log in with this key. */
-    public boolean accepts(String name, PublicKey key) {
-        return local.accepts(name, key)
-                || swarmRole(name, KeyUtils.getFingerPrint(key)).isPresent();
+    private static User toUser(SwarmUser user) {
+        return new User(
+                user.getName(),
+                UserRules.role(user.getRole()),
+                user.getCredentialsList().stream().map(UserKey::of).toList(),
+                false,
+                new StackScope(user.getStacksList()));
     }
 
-    /** @return the user's role, or empty if the SSH key with this fingerprint does not belong to the user */
-    public Optional<Role> role(String name, String fingerprint) {
-        return local.accepts(name, fingerprint) ? local.role(name) : swarmRole(name, fingerprint);
+    /** Returns the user's keys that have this fingerprint. */
+    public List<UserKey> keys(String name, String fingerprint) {
+        return named(name)
+                .flatMap(user -> user.keys().stream())
+                .filter(key -> key.fingerprint().equals(fingerprint))
+                .toList();
+    }
+
+    /** @return the user's role, or empty if the user does not have the SSH key with the same options */
+    public Optional<Role> role(String name, UserKey key) {
+        return named(name)
+                .filter(user -> user.keys().stream().anyMatch(key::isEquivalent))
+                .map(User::role)
+                .findFirst();
+    }
+
+    private Stream<User> named(String name) {
+        return Stream.concat(local.find(name).stream(), UserRules.find(swarm(), name).map(NodeUsers::toUser).stream());
     }
 
     /** @return the user's role, or empty if the certificate does not belong to the user */

@@ -14,7 +14,7 @@ import org.skep.protocol.access.UserCredential;
  * @param fingerprint {@code SHA256:...}
  * @param comment the text after the key, often {@code user@host}; may be empty
  */
-public record UserKey(String type, String fingerprint, String comment) {
+public record UserKey(String type, String fingerprint, String comment, KeyOptions options) {
 
     /**
      * @param line a line in OpenSSH's {@code authorized_keys} format
@@ -25,13 +25,18 @@ public record UserKey(String type, String fingerprint, String comment) {
     }
 
     public static UserKey of(UserCredential stored) {
-        return new UserKey(stored.getType(), stored.getFingerprint(), stored.getComment());
+        String[] parts = stored.getFingerprint().split(" ", 2);
+        return new UserKey(
+                stored.getType(),
+                parts[0],
+                stored.getComment(),
+                parts.length == 1 ? KeyOptions.NONE : KeyOptions.parse(parts[1]));
     }
 
     public UserCredential stored() {
         return UserCredential.newBuilder()
                 .setType(type)
-                .setFingerprint(fingerprint)
+                .setFingerprint((fingerprint + " " + options).strip())
                 .setComment(comment)
                 .build();
     }
@@ -53,6 +58,11 @@ public record UserKey(String type, String fingerprint, String comment) {
                     "specify the key by fingerprint: see 'user key ls " + user + "'");
         }
         return matching.values().iterator().next();
+    }
+
+    /** Whether the keys differ at most in their comments. */
+    public boolean isEquivalent(UserKey other) {
+        return fingerprint.equals(other.fingerprint) && options.equals(other.options);
     }
 
     private boolean matches(String reference) {

@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.util.List;
+import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,8 @@ class FileUsersTest {
         Files.writeString(home.resolve("role"), "\uFEFFAdmin\r\n");
         Files.writeString(home.resolve("authorized_keys"), "\uFEFF" + line.strip() + "\r\n");
         assertThat(users.role("anna")).contains(Role.ADMIN);
-        assertThat(users.accepts("anna", pair.getPublic())).isTrue();
+        assertThat(users.accepts("anna", KeyUtils.getFingerPrint(pair.getPublic())))
+                .isTrue();
 
         byte[] latin = (line.strip() + " büro\n").getBytes(StandardCharsets.ISO_8859_1);
         Files.write(home.resolve("authorized_keys"), latin);
@@ -67,7 +69,8 @@ class FileUsersTest {
 
         users.removeKey("anna", key.fingerprint());
 
-        assertThat(users.accepts("anna", pair.getPublic())).isFalse();
+        assertThat(users.accepts("anna", KeyUtils.getFingerPrint(pair.getPublic())))
+                .isFalse();
     }
 
     @Test
@@ -86,15 +89,19 @@ class FileUsersTest {
         UserKey key = users.addKey("anna", line);
         assertThat(key.comment()).isEqualTo("anna@home");
         assertThat(users.list()).containsExactly(new User("anna", Role.OPERATOR, List.of(key), true));
-        assertThat(users.accepts("anna", pair.getPublic())).isTrue();
-        assertThat(users.accepts("anna", generate("RSA", 2048).getPublic())).isFalse();
+        assertThat(users.accepts("anna", KeyUtils.getFingerPrint(pair.getPublic())))
+                .isTrue();
+        assertThat(users.accepts(
+                        "anna", KeyUtils.getFingerPrint(generate("RSA", 2048).getPublic())))
+                .isFalse();
         assertThat(FileUsers.in(directory.resolve("users")).list()).isEqualTo(users.list());
         Path file = directory.resolve("users/anna/authorized_keys");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
 
         users.removeKey("anna", key.fingerprint());
-        assertThat(users.accepts("anna", pair.getPublic())).isFalse();
+        assertThat(users.accepts("anna", KeyUtils.getFingerPrint(pair.getPublic())))
+                .isFalse();
         users.setRole("anna", Role.ADMIN);
         assertThat(users.role("anna")).contains(Role.ADMIN);
         users.remove("anna");
@@ -107,7 +114,8 @@ class FileUsersTest {
         users.add("anna", Role.VIEWER);
         for (KeyPair good : List.of(generate("RSA", 2048), generate("EC", 256), generate("EC", 521), pair)) {
             users.addKey("anna", PublicKeyEntry.toString(good.getPublic()));
-            assertThat(users.accepts("anna", good.getPublic())).isTrue();
+            assertThat(users.accepts("anna", KeyUtils.getFingerPrint(good.getPublic())))
+                    .isTrue();
         }
         String weak = PublicKeyEntry.toString(generate("RSA", 1024).getPublic());
         assertThatThrownBy(() -> users.addKey("anna", weak)).hasMessageContaining("only 1024 bits");
@@ -136,27 +144,42 @@ class FileUsersTest {
         assertThat(users.list().get(0).keys()).isEmpty();
     }
 
-    @Test
-    void rejectsKeyOptions() {
+    @ParameterizedTest
+    @CsvSource(
+            delimiterString = " => ",
+            value = {
+                "command=\"node ls\" => option 'command' is not supported (without",
+                "expiry-time=\"20300101\" => use a certificate",
+                "from=\"*.example.com\" => does not look up host names",
+                "from=\"10.1\" => is not an IP address",
+                "principals=\"ops\" => add cert-authority",
+                "no-pty,no-pty => options are invalid",
+                "restrict from=\"10.0.0.1\" => not a public key"
+            })
+    void rejectsOptionsThatWouldNotApply(String options, String message) {
         users.add("anna", Role.VIEWER);
-        assertThatThrownBy(() -> users.addKey("anna", "from=\"10.0.0.1\" " + line))
-                .hasMessageContaining("'from' are not supported");
+        assertThatThrownBy(() -> users.addKey("anna", options + " " + line))
+                .isInstanceOfSatisfying(
+                        SkepException.class, e -> assertThat(e.line()).contains(message));
     }
 
     @Test
     void ignoresInvalidLinesInKeyFile() throws Exception {
         users.add("anna", Role.VIEWER);
         Files.writeString(directory.resolve("users/anna/authorized_keys"), "# mine\nrubbish\n" + line);
-        assertThat(users.accepts("anna", pair.getPublic())).isTrue();
+        assertThat(users.accepts("anna", KeyUtils.getFingerPrint(pair.getPublic())))
+                .isTrue();
         Files.writeString(directory.resolve("users/anna/role"), "king\n");
-        assertThat(users.accepts("anna", pair.getPublic())).isFalse();
+        assertThat(users.accepts("anna", KeyUtils.getFingerPrint(pair.getPublic())))
+                .isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "..", ".", "../x", "a/b", "-x", "a b", "local", "a\nb", "ünï"})
     void rejectsInvalidNames(String name) {
         assertThatThrownBy(() -> users.add(name, Role.VIEWER)).isInstanceOf(SkepException.class);
-        assertThat(users.accepts(name, pair.getPublic())).isFalse();
+        assertThat(users.accepts(name, KeyUtils.getFingerPrint(pair.getPublic())))
+                .isFalse();
     }
 
     @Test

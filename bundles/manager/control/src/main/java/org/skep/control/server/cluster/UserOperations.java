@@ -136,7 +136,7 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
 
     private static void addCredential(SwarmUser.Builder user, UserCredential credential) {
         if (indexOf(user, credential.getFingerprint()) >= 0) {
-            throw UserRules.keyExists(user.getName(), credential.getFingerprint());
+            throw UserRules.keyExists(user.getName(), withoutOptions(credential.getFingerprint()));
         }
         user.addCredentials(credential);
     }
@@ -154,9 +154,13 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
 
     private static int indexOf(SwarmUser.Builder user, String fingerprint) {
         return user.getCredentialsList().stream()
-                .map(UserCredential::getFingerprint)
+                .map(credential -> withoutOptions(credential.getFingerprint()))
                 .toList()
-                .indexOf(fingerprint);
+                .indexOf(withoutOptions(fingerprint));
+    }
+
+    private static String withoutOptions(String fingerprint) {
+        return fingerprint.split(" ", 2)[0];
     }
 
     /**
