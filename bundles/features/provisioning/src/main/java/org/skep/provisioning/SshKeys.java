@@ -8,13 +8,19 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.sshd.common.NamedResource;
 import org.apache.sshd.common.config.keys.FilePasswordProvider;
+import org.apache.sshd.common.config.keys.KeyUtils;
+import org.apache.sshd.common.config.keys.OpenSshCertificate;
+import org.apache.sshd.common.config.keys.PublicKeyEntry;
+import org.apache.sshd.common.config.keys.PublicKeyEntryResolver;
 import org.apache.sshd.common.util.security.SecurityUtils;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.Session;
+import org.skep.api.file.TextLines;
 import org.skep.shell.commands.feature.SshOptions;
 import org.skep.shell.keys.JdkEd25519;
 
@@ -89,6 +95,34 @@ final class SshKeys {
             throw SkepException.user(
                     "INVALID_KEY", file + " contains no private key", "pass a key created by ssh-keygen to --identity");
         }
+        if (!file.equals("-")) {
+            readCertificate(file + "-cert.pub", keys.get(0), session).ifPresent(certified -> keys.add(0, certified));
+        }
         return keys;
+    }
+
+    /** Like {@code ssh}, continues with the plain key if the certificate cannot be used. */
+    private static Optional<KeyPair> readCertificate(String file, KeyPair pair, Session session) {
+        try {
+            String line = String.join(" ", TextLines.of(session.read(file, MAX_KEY_FILE_SIZE)));
+            PublicKeyEntry entry = PublicKeyEntry.parsePublicKeyEntry(line);
+            if (entry != null
+                    && entry.resolvePublicKey(null, Map.of(), PublicKeyEntryResolver.FAILING)
+                            instanceof OpenSshCertificate certificate
+                    && KeyUtils.compareKeys(certificate.getCertPubKey(), pair.getPublic())
+                    && OpenSshCertificate.isValidNow(certificate)) {
+                return Optional.of(new KeyPair(certificate, pair.getPrivate()));
+            }
+            session.err()
+                    .println("Warning: " + file
+                            + " has expired or is not a certificate of its key; request a new certificate");
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            session.err().println("Warning: cannot use the certificate in " + file + ": " + e.getMessage());
+        } catch (SkepException e) {
+            if (!e.code().equals(ErrorCodes.FILE_UNREADABLE)) {
+                throw e;
+            }
+        }
+        return Optional.empty();
     }
 }

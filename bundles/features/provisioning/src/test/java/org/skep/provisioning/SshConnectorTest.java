@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.util.List;
 import java.util.Optional;
+import org.apache.sshd.certificate.OpenSshCertificateBuilder;
 import org.apache.sshd.common.config.keys.KeyUtils;
+import org.apache.sshd.common.config.keys.OpenSshCertificate;
+import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.keyprovider.KeyPairProvider;
 import org.apache.sshd.server.SshServer;
 import org.apache.sshd.server.auth.pubkey.RejectAllPublickeyAuthenticator;
@@ -21,8 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
+import org.skep.shell.commands.feature.SshOptions;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.keys.JdkEd25519;
+import org.skep.shell.keys.KeyFiles;
+import picocli.CommandLine;
 
 /** The host is an SSH server in this JVM that has two types of host key and rejects every login. */
 @Timeout(60)
@@ -63,6 +70,27 @@ class SshConnectorTest {
                         List.of(preferredKey),
                         new FakeSession())
                 .connect(new SshAddress("root", "127.0.0.1", server.getPort()));
+    }
+
+    @Test
+    void logsInWithTheCertificateBesideTheKey() throws Exception {
+        KeyPair key = KeyFiles.loadOrCreate(temp.resolve("key"), "");
+        OpenSshCertificate certificate = OpenSshCertificateBuilder.userCertificate()
+                .publicKey(key.getPublic())
+                .id("ops")
+                .sign(preferredKey);
+        server.setPublickeyAuthenticator((user, offered, connection) -> offered instanceof OpenSshCertificate);
+        SshOptions options = CommandLine.populateCommand(
+                new SshOptions(), "-i", "key", "--host-key", KeyUtils.getFingerPrint(preferredKey.getPublic()));
+        FakeSession session = new FakeSession()
+                .file("key", Files.readString(temp.resolve("key")))
+                .file("key-cert.pub", PublicKeyEntry.toString(certificate) + " ops\r\n");
+
+        SshKeys.createConnector(options, temp, session)
+                .connect(new SshAddress("root", "127.0.0.1", server.getPort()))
+                .close();
+
+        assertThat(session.stderr()).isEmpty();
     }
 
     @Test
