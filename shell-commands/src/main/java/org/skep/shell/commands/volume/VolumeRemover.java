@@ -6,9 +6,10 @@ import org.skep.control.Control;
 import org.skep.protocol.Names;
 import org.skep.protocol.Volume;
 import org.skep.protocol.control.RemoveVolumeRequest;
+import org.skep.protocol.control.VolumeRemoval;
 import org.skep.protocol.volume.VolumeLocation;
 
-/** Removes volumes, and warns if data may be left on a node. */
+/** Removes volumes, and names the nodes on which data was deleted or may be left. */
 public record VolumeRemover(Control control, Session session) {
 
     /** Returns a request that deletes no data besides the copies that the volume lists. */
@@ -31,10 +32,13 @@ public record VolumeRemover(Control control, Session session) {
 
     /** @param shouldWarn selects the reasons for leftover data that cause a warning */
     public void remove(RemoveVolumeRequest.Builder request, Predicate<String> shouldWarn) {
-        control.leader().call(leader -> leader.removeVolume(request.build())).getLeftList().stream()
-                .filter(shouldWarn)
-                .forEach(reason -> session.err()
-                        .println("WARNING! Data of volume " + request.getReference() + " may be left on a node: "
-                                + reason));
+        VolumeRemoval result = control.leader().call(leader -> leader.removeVolume(request.build()));
+        if (result.getDeletedOnCount() > 0) {
+            session.err()
+                    .println("Deleted the data of volume " + request.getReference() + " on "
+                            + String.join(", ", result.getDeletedOnList()));
+        }
+        result.getLeftList().stream().filter(shouldWarn).forEach(reason -> session.err()
+                .println("WARNING! Data of volume " + request.getReference() + " may be left on a node: " + reason));
     }
 }

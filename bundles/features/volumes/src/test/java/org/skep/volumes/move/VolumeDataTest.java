@@ -42,6 +42,7 @@ import org.skep.protocol.VolumeSummary;
 import org.skep.protocol.control.FindVolumeCopiesRequest;
 import org.skep.protocol.control.RemoveVolumeRequest;
 import org.skep.protocol.control.UpdateVolumeRequest;
+import org.skep.protocol.control.VolumeRemoval;
 import org.skep.protocol.session.Inbox;
 import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeMove;
@@ -575,7 +576,9 @@ class VolumeDataTest {
         assertThat(swarm.nodes.content).containsOnlyKeys("a", "b");
 
         slow.set(true);
-        assertThat(swarm.volumes.remove(request)).containsExactly("node host-b did not report its data");
+        VolumeRemoval removal = swarm.volumes.remove(request);
+        assertThat(removal.getDeletedOnList()).containsExactly("host-a");
+        assertThat(removal.getLeftList()).containsExactly("node host-b did not report its data");
         assertThat(swarm.nodes.content).containsOnlyKeys("b");
     }
 

@@ -30,7 +30,9 @@ import org.skep.docker.json.VolumeTree;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
+import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
+import org.skep.protocol.control.RemoveVolumeRequest;
 
 /**
  * Handles {@code /volumes}. Services use swarm volumes, which exist on every node; standalone containers use the
@@ -40,6 +42,7 @@ import org.skep.protocol.VolumeSpec;
 public record VolumeEndpoints(
         Control control, ManagerCheck managerCheck, LocalEngineClient engine, ReadHandlers reads) {
 
+    private static final String DATA_ELSEWHERE = "VOLUME_UNCHANGED";
     private static final String VOLUME_IN_USE = "VOLUME_IN_USE";
 
     /** The name that the engine generates for an anonymous volume. */
@@ -208,8 +211,12 @@ public record VolumeEndpoints(
                         "remove the container first");
             }
             try {
-                RemovalRetry.remove(() -> control.volumes().remove(name(volume.get())));
+                RemovalRetry.remove(() -> removeIfOnlyHere(volume.get()));
             } catch (SkepException e) {
+                if (e.code().equals(DATA_ELSEWHERE)) {
+                    removeLocalCopy(call, e);
+                    return;
+                }
                 throw e.code().equals(ErrorCodes.IN_USE)
                         ? SkepException.state(VOLUME_IN_USE, e.getMessage(), e.hint())
                         : e;
@@ -223,6 +230,39 @@ public record VolumeEndpoints(
                 throw e;
             }
         }
+        call.respondEmpty(204);
+    }
+
+    /** Docker clients expect to delete only this node's data. The leader also checks for data that is not recorded. */
+    private void removeIfOnlyHere(Volume volume) {
+        String self = managerCheck.swarm().membership().nodeId();
+        List<String> others = volume.getLocationsList().stream()
+                .filter(copy -> !copy.getNodeId().equals(self))
+                .map(VolumeLocations::nodeName)
+                .toList();
+        if (!others.isEmpty()) {
+            throw SkepException.state(DATA_ELSEWHERE, "the volume has data on " + String.join(", ", others), "");
+        }
+        RemoveVolumeRequest.Builder request = RemoveVolumeRequest.newBuilder().setReference(name(volume));
+        request.getListedBuilder().addNodeIds(self);
+        control.leader().call(leader -> leader.removeVolume(request.build()));
+    }
+
+    private void removeLocalCopy(ApiCall call, SkepException elsewhere) throws IOException {
+        if (usedByServices().contains(call.name())
+                || find(call.name()).filter(Volume::hasLock).isPresent()) {
+            throw SkepException.state(
+                    VOLUME_IN_USE,
+                    "volume " + call.name() + " is in use by a service, a move or a backup",
+                    "see \"skep volume inspect\"");
+        }
+        if (engine.get(call.target().path()).isEmpty()) {
+            throw SkepException.state(
+                    ErrorCodes.NOT_FOUND,
+                    "no such volume on this node: " + call.name() + "; " + elsewhere.getMessage(),
+                    "\"skep volume rm\" deletes the data on all nodes");
+        }
+        engine.send("DELETE", call.target().path(), null);
         call.respondEmpty(204);
     }
 
@@ -253,13 +293,22 @@ public record VolumeEndpoints(
         if (managerCheck.isManager()) {
             for (Volume volume : control.volumes().list()) {
                 Map<String, String> labels = volume.getSpec().getAnnotations().getLabelsMap();
-                if ((pruneNamed || labels.containsKey(Volumes.ANONYMOUS))
-                        && pruneFilter.test(
-                                labels, Times.instant(volume.getMeta().getCreatedAt()))
-                        && RemovalRetry.removeUnused(() -> control.volumes().remove(name(volume)))) {
-                    removed.add(name(volume));
-                } else if (volume.getLocationsCount() > 0) {
-                    keptWithData.add(name(volume));
+                try {
+                    if ((pruneNamed || labels.containsKey(Volumes.ANONYMOUS))
+                            && pruneFilter.test(
+                                    labels, Times.instant(volume.getMeta().getCreatedAt()))
+                            && RemovalRetry.removeUnused(() -> removeIfOnlyHere(volume))) {
+                        removed.add(name(volume));
+                    } else if (volume.getLocationsCount() > 0) {
+                        keptWithData.add(name(volume));
+                    }
+                } catch (SkepException e) {
+                    if (!e.code().equals(DATA_ELSEWHERE)) {
+                        throw e;
+                    }
+                    if (volume.hasLock()) {
+                        keptWithData.add(name(volume));
+                    }
                 }
             }
         }

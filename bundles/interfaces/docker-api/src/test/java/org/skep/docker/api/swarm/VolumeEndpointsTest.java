@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,9 @@ import org.skep.docker.api.testing.RecordingExchange;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Service;
 import org.skep.protocol.Volume;
+import org.skep.protocol.control.ControlGrpc;
+import org.skep.protocol.control.RemoveVolumeRequest;
+import org.skep.protocol.control.VolumeRemoval;
 import org.skep.shell.budget.ResponseBudget;
 
 /** A service uses the volume "data". The engine has the volumes "data" and "rest", which no container mounts. */
@@ -38,6 +42,7 @@ class VolumeEndpointsTest {
     private final ApiRouter routes = new ApiRouter();
     private boolean engineUnreachable;
     private boolean manager = true;
+    private final List<RemoveVolumeRequest> removals = new ArrayList<>();
 
     VolumeEndpointsTest() {
         Volume.Builder data = Volume.newBuilder().setId("v1");
@@ -45,6 +50,9 @@ class VolumeEndpointsTest {
         Volume.Builder rest = Volume.newBuilder().setId("v2");
         rest.getSpecBuilder().getAnnotationsBuilder().setName("rest");
         rest.addLocationsBuilder().setNodeId("n1");
+        Volume.Builder remote = Volume.newBuilder().setId("v3");
+        remote.getSpecBuilder().getAnnotationsBuilder().setName("remote");
+        remote.addLocationsBuilder().setNodeId("n2");
         Service.Builder db = Service.newBuilder();
         db.getSpecBuilder()
                 .getTaskBuilder()
@@ -53,9 +61,13 @@ class VolumeEndpointsTest {
                 .setType(Mount.Type.VOLUME)
                 .setSource("data");
         FakeLeader leader = new FakeLeader()
-                .volumes(() -> List.of(data.build(), rest.build()))
+                .volumes(() -> List.of(data.build(), rest.build(), remote.build()))
                 .services(() -> List.of(db.build()));
 
+        leader.on(ControlGrpc.getRemoveVolumeMethod(), request -> {
+            removals.add(request);
+            return VolumeRemoval.getDefaultInstance();
+        });
         new VolumeEndpoints(
                         new StubControl(leader) {
                             @Override
@@ -123,6 +135,19 @@ class VolumeEndpointsTest {
         manager = false;
 
         assertThat(call("POST", "/v1.41/volumes/prune")).contains("rest").doesNotContain("data");
+    }
+
+    @Test
+    void deletesOnlyTheDataOfThisNode() throws Exception {
+        call("DELETE", "/volumes/remote");
+        assertThat(call("POST", "/volumes/prune?filters=" + Filters.encode(Map.of("all", List.of("true")))))
+                .contains("rest")
+                .doesNotContain("remote");
+
+        assertThat(removals).isNotEmpty().allSatisfy(request -> {
+            assertThat(request.getReference()).isNotEqualTo("remote");
+            assertThat(request.getListed().getNodeIdsList()).containsExactly("n1");
+        });
     }
 
     @Test

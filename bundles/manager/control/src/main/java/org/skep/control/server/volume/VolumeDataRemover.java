@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.control.server.InUseCheck;
@@ -14,6 +15,7 @@ import org.skep.protocol.TaskNames;
 import org.skep.protocol.Volume;
 import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.control.RemoveVolumeRequest;
+import org.skep.protocol.control.VolumeRemoval;
 import org.skep.protocol.reach.FromNode;
 import org.skep.protocol.reach.ReachRequest;
 import org.skep.protocol.reach.VolumeAnswer;
@@ -21,7 +23,6 @@ import org.skep.protocol.reach.VolumeDeletion;
 import org.skep.protocol.session.NodeRequestBroker;
 import org.skep.protocol.volume.VolumeData;
 import org.skep.protocol.volume.VolumeQuery;
-import org.skep.protocol.volume.VolumeReport;
 import org.skep.store.View;
 
 /**
@@ -30,10 +31,10 @@ import org.skep.store.View;
 record VolumeDataRemover(Volume volume, View view) {
 
     /**
-     * @return one line for each node on which data may remain
+     *
      * @throws org.skep.api.SkepException {@code IN_USE_BRIEFLY} if a node has stopping tasks that use the volume
      */
-    List<String> delete(NodeRequestBroker broker, RemoveVolumeRequest removal) {
+    VolumeRemoval delete(NodeRequestBroker broker, RemoveVolumeRequest removal) {
         VolumeDeletion request = VolumeDeletion.newBuilder()
                 .setName(Names.of(volume))
                 .setDriver(volume.getSpec().getDriver().getName())
@@ -42,7 +43,8 @@ record VolumeDataRemover(Volume volume, View view) {
         List<Node> nodes = view.nodes().all().stream()
                 .sorted(Comparator.comparing(Names::of))
                 .toList();
-        Map<String, VolumeAnswer> responses = checkUnlisted(broker, nodes, removal);
+        Map<String, VolumeData> found = findData(broker, nodes);
+        Map<String, VolumeAnswer> responses = checkUnlisted(nodes, found, removal);
         nodes.stream()
                 .filter(node -> !responses.containsKey(node.getId()))
                 .collect(Collectors.partitioningBy(
@@ -63,10 +65,33 @@ record VolumeDataRemover(Volume volume, View view) {
                         .map(this::taskName)
                         .sorted()
                         .toList());
-        return nodes.stream()
-                .map(node -> responses.get(node.getId()).getProblem())
-                .filter(error -> !error.isEmpty())
-                .toList();
+        VolumeRemoval.Builder result = VolumeRemoval.newBuilder();
+        for (Node node : nodes) {
+            String problem = responses.get(node.getId()).getProblem();
+            VolumeData data = found.getOrDefault(node.getId(), VolumeData.getDefaultInstance());
+            if (!problem.isEmpty()) {
+                result.addLeft(problem);
+            } else if (data.getHasContent()
+                    && (!data.getExternal() || removal.getExternalNodeIdsList().contains(node.getId()))) {
+                result.addDeletedOn(Names.of(node));
+            }
+        }
+        return result.build();
+    }
+
+    /** Returns the data that the nodes report, by node ID. */
+    private Map<String, VolumeData> findData(NodeRequestBroker broker, List<Node> nodes) {
+        Map<String, VolumeData> found = new HashMap<>();
+        if (VolumeLocations.isTracked(volume)) {
+            VolumeQuery query =
+                    VolumeQuery.newBuilder().addNames(Names.of(volume)).build();
+            VolumeNodes.queryAll(
+                            broker, nodes.stream().filter(VolumeNodes::isReady).toList(), query)
+                    .forEach((id, report) -> Optional.ofNullable(
+                                    report.getVolumesMap().get(Names.of(volume)))
+                            .ifPresent(data -> found.put(id, data)));
+        }
+        return found;
     }
 
     /**
@@ -75,23 +100,23 @@ record VolumeDataRemover(Volume volume, View view) {
      * @return a response for each node that must not receive the request, because its data is unknown
      */
     private Map<String, VolumeAnswer> checkUnlisted(
-            NodeRequestBroker broker, List<Node> nodes, RemoveVolumeRequest removal) {
+            List<Node> nodes, Map<String, VolumeData> found, RemoveVolumeRequest removal) {
         Map<String, VolumeAnswer> skipped = new HashMap<>();
-        if (!removal.hasListed() || !VolumeLocations.isTracked(volume)) {
+        // A prompt lists no nodes for an untracked volume, and the local driver keeps no data of such a volume.
+        boolean limited = VolumeLocations.isTracked(volume)
+                ? removal.hasListed()
+                : removal.getListed().getNodeIdsCount() > 0
+                        && !volume.getSpec().getDriver().getName().equals(VolumeLocations.LOCAL_DRIVER);
+        if (!limited) {
             return skipped;
         }
         String name = Names.of(volume);
         List<Node> unlisted = nodes.stream()
                 .filter(node -> !removal.getListed().getNodeIdsList().contains(node.getId()))
                 .toList();
-        Map<String, VolumeReport> reports = VolumeNodes.queryAll(
-                broker,
-                unlisted.stream().filter(VolumeNodes::isReady).toList(),
-                VolumeQuery.newBuilder().addNames(name).build());
+
         for (Node node : unlisted) {
-            VolumeData data = reports.getOrDefault(node.getId(), VolumeReport.getDefaultInstance())
-                    .getVolumesMap()
-                    .get(name);
+            VolumeData data = found.get(node.getId());
             if (data == null) {
                 skipped.put(node.getId(), errorResponse("node " + Names.of(node) + " did not report its data"));
             } else if (data.getHasContent() && !data.getExternal()) {

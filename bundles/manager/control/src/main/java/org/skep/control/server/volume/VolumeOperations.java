@@ -75,9 +75,7 @@ public final class VolumeOperations implements ControlMethods {
                 .build());
         api.addUnary(ControlGrpc.getGetVolumeMethod(), call -> get(call.getReference()));
         api.addCreate(ControlGrpc.getCreateVolumeMethod(), this::create);
-        api.addUnary(
-                ControlGrpc.getRemoveVolumeMethod(),
-                call -> VolumeRemoval.newBuilder().addAllLeft(remove(call)).build());
+        api.addUnary(ControlGrpc.getRemoveVolumeMethod(), this::remove);
         api.addUnary(ControlGrpc.getUpdateVolumeMethod(), this::update);
     }
 
@@ -195,23 +193,21 @@ public final class VolumeOperations implements ControlMethods {
 
     /**
      * Deletes the data on the nodes before the volume object, so that an interrupted removal can be repeated.
-     *
-     * @return one line for each node on which data could not be deleted
      */
-    public List<String> remove(RemoveVolumeRequest request) {
+    public VolumeRemoval remove(RemoveVolumeRequest request) {
         View view = store.view();
         Volume volume = ReferenceResolver.volume(view, request.getReference());
         store.requireLeader();
         VolumeLease.requireIdle(volume);
         checkUnused(view, volume);
-        List<String> warnings = new VolumeDataRemover(volume, view).delete(store.broker(), request);
+        VolumeRemoval result = new VolumeDataRemover(volume, view).delete(store.broker(), request);
         store.update(tx -> {
             tx.volumes().get(volume.getId()).ifPresent(VolumeLease::requireIdle);
             checkUnused(tx, volume);
             tx.volumes().get(volume.getId()).ifPresent(present -> tx.delete(Kind.VOLUME, present.getId()));
             return null;
         });
-        return warnings;
+        return result;
     }
 
     /**

@@ -92,8 +92,10 @@ class VolumeRemovalTest {
     void everyNodeDeletesItsData() {
         nodes.answers.put("n1", VolumeAnswer.getDefaultInstance());
         nodes.answers.put("n2", VolumeAnswer.getDefaultInstance());
-        assertThat(volumes.remove(
-                        RemoveVolumeRequest.newBuilder().setReference("data").build()))
+        assertThat(volumes.remove(RemoveVolumeRequest.newBuilder()
+                                .setReference("data")
+                                .build())
+                        .getLeftList())
                 .isEmpty();
         assertThat(volumes.list()).isEmpty();
         assertThat(nodes.requests)
@@ -148,8 +150,10 @@ class VolumeRemovalTest {
     void reportsDataLeftOnNodes() {
         nodes.answers.put(
                 "n1", VolumeAnswer.newBuilder().setProblem("permission denied").build());
-        assertThat(volumes.remove(
-                        RemoveVolumeRequest.newBuilder().setReference("data").build()))
+        assertThat(volumes.remove(RemoveVolumeRequest.newBuilder()
+                                .setReference("data")
+                                .build())
+                        .getLeftList())
                 .containsExactly("alpha: permission denied", "node n2 is down");
         assertThat(volumes.list()).isEmpty();
     }
