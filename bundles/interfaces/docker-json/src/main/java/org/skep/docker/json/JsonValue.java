@@ -75,8 +75,8 @@ public final class JsonValue {
     }
 
     /** Rejects a field that Docker supports and Skep does not, unless the field is empty. */
-    public void refuse(String field) {
-        get(field).filter(requested -> !requested.isEmpty()).ifPresent(requested -> {
+    public void refuse(String path) {
+        at(path).filter(requested -> !requested.isEmpty()).ifPresent(requested -> {
             throw SkepException.user(ErrorCodes.NOT_SUPPORTED, requested.path() + " is not supported yet", "");
         });
     }

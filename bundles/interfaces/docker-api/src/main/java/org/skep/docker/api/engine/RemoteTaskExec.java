@@ -49,6 +49,7 @@ final class RemoteTaskExec {
     private final String id;
     private final String containerId;
     private final ExecStart command;
+    private final Streams streams;
     /** The user who created the exec instance. */
     private final Requester requester;
 
@@ -68,15 +69,20 @@ final class RemoteTaskExec {
         ENDED
     }
 
+    /** The output that the client has requested. */
+    record Streams(boolean out, boolean err) {}
+
     RemoteTaskExec(
             String id,
             String containerId,
             ExecStart command,
+            Streams streams,
             Requester requester,
             DisconnectWatcher disconnectWatcher) {
         this.id = id;
         this.containerId = containerId;
         this.command = command;
+        this.streams = streams;
         this.requester = requester;
         this.disconnectWatcher = disconnectWatcher;
     }
@@ -178,8 +184,8 @@ final class RemoteTaskExec {
                                 .some("user", command.getUser())
                                 .build())
                 .put("OpenStdin", command.getInput())
-                .put("OpenStderr", true)
-                .put("OpenStdout", true)
+                .put("OpenStderr", streams.err())
+                .put("OpenStdout", streams.out())
                 .put("CanRemove", stage == Stage.ENDED)
                 .put("ContainerID", containerId)
                 .put("DetachKeys", "")
@@ -277,9 +283,9 @@ final class RemoteTaskExec {
 
         @Override
         public void output(ExecOutput output) {
-            if (output.hasErr()) {
+            if (output.hasErr() && streams.err()) {
                 write(STDERR, output.getErr().toByteArray());
-            } else {
+            } else if (!output.hasErr() && streams.out()) {
                 write(STDOUT, output.getOut().toByteArray());
             }
         }

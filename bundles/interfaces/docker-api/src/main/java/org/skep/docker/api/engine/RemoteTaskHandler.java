@@ -135,6 +135,10 @@ final class RemoteTaskHandler {
             throw SkepException.user(
                     ErrorCodes.NOT_SUPPORTED, "privileged exec is not supported in a task", "omit --privileged");
         }
+        // Docker reads detach keys only from a terminal.
+        if (flag(json, "Tty") && flag(json, "AttachStdin")) {
+            json.refuse("DetachKeys");
+        }
         ExecStart start = ExecStart.newBuilder()
                 .setTaskId(task.getId())
                 .addAllCommand(command)
@@ -158,10 +162,15 @@ final class RemoteTaskHandler {
         byte[] bytes = new byte[ID_BYTES];
         random.nextBytes(bytes);
         String id = HexFormat.of().formatHex(bytes);
-        execs.put(
+        RemoteTaskExec exec = new RemoteTaskExec(
                 id,
-                new RemoteTaskExec(
-                        id, TaskContainerLookup.containerId(task), start, call.requester(), disconnectWatcher));
+                TaskContainerLookup.containerId(task),
+                start,
+                new RemoteTaskExec.Streams(flag(json, "AttachStdout"), flag(json, "AttachStderr")),
+                call.requester(),
+                disconnectWatcher);
+        applySize(json, exec);
+        execs.put(id, exec);
         return id;
     }
 
@@ -199,12 +208,17 @@ final class RemoteTaskHandler {
         return true;
     }
 
-    private void start(ApiCall call, RemoteTaskExec exec) throws IOException {
-        JsonValue options = call.body();
+    private static void applySize(JsonValue options, RemoteTaskExec exec) {
         options.get("ConsoleSize")
+                .filter(size -> !size.isEmpty())
                 .map(size -> size.list(number -> (int) number.between(0, MAX_TERMINAL_SIZE)))
                 .filter(size -> size.size() == 2)
                 .ifPresent(size -> exec.resize(size.get(1), size.get(0)));
+    }
+
+    private void start(ApiCall call, RemoteTaskExec exec) throws IOException {
+        JsonValue options = call.body();
+        applySize(options, exec);
         if (flag(options, "Detach")) {
             exec.detach(requireControl().taskAccess());
             call.respondEmpty(200);

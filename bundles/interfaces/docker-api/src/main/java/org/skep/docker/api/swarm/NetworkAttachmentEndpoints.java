@@ -43,6 +43,8 @@ public record NetworkAttachmentEndpoints(NetworkEndpoints networks) {
                     "create the network with --attachable to connect standalone containers");
         }
         JsonValue json = call.body();
+        Stream.of("IPAMConfig.LinkLocalIPs", "Links", "MacAddress", "DriverOpts", "GwPriority")
+                .forEach(field -> json.refuse("EndpointConfig." + field));
         containerNetworks.connect(
                 NetworkDescriptions.of(network),
                 NetworkTree.driver(network),

@@ -179,6 +179,9 @@ public record NetworkEndpoints(
         JsonValue json = call.body();
         String driver = json.get("Driver").map(JsonValue::text).orElse("");
         String scope = json.get("Scope").map(JsonValue::text).orElse("");
+        if (driver.equals("overlay") && !List.of("", SWARM, "global").contains(scope)) {
+            throw json.get("Scope").orElseThrow().wrong("is not a scope of an overlay network");
+        }
         if (driver.equals("overlay") || scope.equals(SWARM)) {
             Network network = control.leader().call(leader -> leader.createNetwork(NetworkTree.spec(json)));
             ContainerNetworks localNetworks = containerNetworks.get();

@@ -106,9 +106,26 @@ public record SecretAndConfigEndpoints(Control control, ReadHandlers reads) {
         }
     }
 
+    private static void requireSame(String field, String requested, String current) {
+        if (!requested.isEmpty() && !requested.equals(current)) {
+            throw SkepException.user(
+                    "INVALID_ARGUMENT",
+                    "cannot change " + field + ": only updates to Labels are allowed",
+                    "create a new object");
+        }
+    }
+
     private void updateSecret(ApiCall call) throws IOException {
         SecretSpec spec = ContentTree.secret(call.body());
         Secret secret = control.secrets().get(call.name());
+        requireSame(
+                "Name",
+                spec.getAnnotations().getName(),
+                secret.getSpec().getAnnotations().getName());
+        requireSame(
+                "Templating",
+                spec.getTemplating().getName(),
+                secret.getSpec().getTemplating().getName());
         control.secrets()
                 .relabel(
                         secret.getId(),
@@ -121,6 +138,14 @@ public record SecretAndConfigEndpoints(Control control, ReadHandlers reads) {
     private void updateConfig(ApiCall call) throws IOException {
         ConfigSpec spec = ContentTree.config(call.body());
         Config config = control.configs().get(call.name());
+        requireSame(
+                "Name",
+                spec.getAnnotations().getName(),
+                config.getSpec().getAnnotations().getName());
+        requireSame(
+                "Templating",
+                spec.getTemplating().getName(),
+                config.getSpec().getTemplating().getName());
         control.configs()
                 .relabel(
                         config.getId(),

@@ -136,9 +136,9 @@ public record VolumeEndpoints(
      */
     private void create(ApiCall call) throws IOException {
         JsonValue json = call.body();
-        Object engineRequest = call.principal().has(Permission.HOST_ACCESS)
-                ? json.value()
-                : toAuthorizedRequest(VolumeTree.spec(json));
+        VolumeSpec requested = VolumeTree.spec(json);
+        Object engineRequest =
+                call.principal().has(Permission.HOST_ACCESS) ? json.value() : toAuthorizedRequest(requested);
         Optional<Object> engineVolume = Optional.empty();
         SkepException failure = null;
         try {
@@ -152,7 +152,7 @@ public record VolumeEndpoints(
         }
         if (managerCheck.isManager()) {
             try {
-                VolumeSpec spec = withGeneratedName(VolumeTree.spec(json), engineVolume);
+                VolumeSpec spec = withGeneratedName(requested, engineVolume);
                 Volume volume = control.leader().call(leader -> leader.createVolume(spec));
                 call.respond(201, engineVolume.orElseGet(() -> VolumeTree.of(volume)));
                 return;

@@ -177,7 +177,8 @@ class RemoteTaskHandlerTest {
     private String createExec(String container, String words) throws IOException {
         String answer = proxySocket.post(
                 "/containers/" + container + "/exec",
-                "{\"AttachStdin\":true,\"AttachStdout\":true,\"Cmd\":[" + words + "],\"Env\":[\"A=b\"]}");
+                "{\"AttachStdin\":true,\"AttachStdout\":true,\"AttachStderr\":true,\"Cmd\":[" + words
+                        + "],\"Env\":[\"A=b\"]}");
         assertThat(answer).startsWith("HTTP/1.1 201");
         return answer.replaceFirst("(?s).*\"Id\":\"(\\w+)\".*", "$1");
     }

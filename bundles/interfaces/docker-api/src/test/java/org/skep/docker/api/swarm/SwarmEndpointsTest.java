@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.command.Role;
@@ -33,6 +34,7 @@ class SwarmEndpointsTest {
     private final List<Swarm.Creation> created = new ArrayList<>();
     private final List<RotateRootRequest> rotations = new ArrayList<>();
     private final ApiRouter routes = new ApiRouter();
+    private Swarm.State state = Swarm.State.ACTIVE;
     private Cluster cluster = Cluster.newBuilder()
             .setRootCa(root)
             .setSpec(ClusterDefaults.fill(ClusterSpec.getDefaultInstance()))
@@ -49,8 +51,28 @@ class SwarmEndpointsTest {
             }
             return cluster;
         });
-        Swarm swarm =
-                PartialStub.of(Swarm.class, Map.of("init", args -> created.add((Swarm.Creation) args[0]) ? "n1" : ""));
+        Swarm swarm = PartialStub.of(
+                Swarm.class,
+                Map.of(
+                        "membership",
+                        args -> new Swarm.Status(
+                                state,
+                                "",
+                                "",
+                                false,
+                                false,
+                                "",
+                                "",
+                                "",
+                                Optional.empty(),
+                                List.of(),
+                                "a",
+                                "docker",
+                                ""),
+                        "forceNewCluster",
+                        args -> "n1",
+                        "init",
+                        args -> created.add((Swarm.Creation) args[0]) ? "n1" : ""));
         new SwarmEndpoints(new StubControl(leader), swarm).register(routes);
     }
 
@@ -62,6 +84,25 @@ class SwarmEndpointsTest {
 
     private void updateCaConfig(Map<String, Object> authority) throws Exception {
         post("/swarm/update?version=1", Json.compact(Map.of("CAConfig", authority)));
+    }
+
+    @Test
+    void forcedClusterAppliesOrRefusesSettings() throws Exception {
+        String request = "{\"ForceNewCluster\":true,\"SubnetSize\":24,\"AutoLockManagers\":%s}";
+        post("/swarm/init", request.formatted(false));
+        assertThatThrownBy(() -> post("/swarm/init", request.formatted(true))).hasMessageContaining("AutoLockManagers");
+
+        state = Swarm.State.INACTIVE;
+        post("/swarm/init", request.formatted(true));
+        assertThat(created)
+                .singleElement()
+                .matches(creation -> creation.spec().getEncryptionConfig().getAutoLockManagers());
+    }
+
+    @Test
+    void refusesRaftSettingsWithoutEffect() {
+        assertThatThrownBy(() -> post("/swarm/update?version=1", "{\"Raft\":{\"KeepOldSnapshots\":3}}"))
+                .hasMessageContaining("KeepOldSnapshots");
     }
 
     @Test
