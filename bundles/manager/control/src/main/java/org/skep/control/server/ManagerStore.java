@@ -18,6 +18,7 @@ import org.skep.api.command.StackScope;
 import org.skep.api.node.SwarmMembership;
 import org.skep.control.access.Permission;
 import org.skep.control.server.authz.CallAuthorization;
+import org.skep.control.server.authz.ContentCheckTransaction;
 import org.skep.control.server.authz.LimitedTransaction;
 import org.skep.control.server.authz.OperatorTransaction;
 import org.skep.control.server.authz.StackView;
@@ -244,9 +245,11 @@ public final class ManagerStore {
                 call,
                 call.map(present -> present.check(tx))
                         .filter(caller -> !caller.has(Permission.HOST_ACCESS))
-                        .<Transaction>map(caller ->
-                                new OperatorTransaction(tx, caller, call.get().scope(tx)))
-                        .orElse(tx))));
+                        .<Transaction>map(caller -> new OperatorTransaction(
+                                new ContentCheckTransaction(tx),
+                                caller,
+                                call.get().scope(tx)))
+                        .orElse(new ContentCheckTransaction(tx)))));
     }
 
     private static Transaction limited(Optional<CallAuthorization> call, Transaction tx) {

@@ -123,6 +123,22 @@ class ReleaseScenariosTest {
     }
 
     @Test
+    void deployWithHostAccessNeedsAnAdminsApprovalOfALimitedUsersConfig() throws InterruptedException {
+        deploy(FIRST);
+        shop.updateContent(LIMITED, ContentMethods.CONFIGS, "shop_job", "script of ci");
+        StackSpec.Builder external =
+                ShopFiles.stack(FIRST.with(Key.AGENT, "agent")).removeConfigs(1);
+        assertRefused("RESTRICTED_CONTENT", "config shop_job", () -> deploy(ADMIN, external));
+
+        shop.updateContent(LIMITED, ContentMethods.CONFIGS, "shop_job", "script of ci");
+        assertRefused("RESTRICTED_CONTENT", "config shop_job", () -> deploy(ADMIN, external));
+
+        shop.updateContent(ADMIN, ContentMethods.CONFIGS, "shop_job", "script of ci");
+        deploy(ADMIN, external);
+        assertThat(shop.tasks("shop_agent")).hasSize(1);
+    }
+
+    @Test
     void servingRevisionOutlastsManyUnpromotedReleases() throws InterruptedException {
         deploy(FIRST);
         List<Task> tasks = shop.tasks(WEB);

@@ -57,6 +57,13 @@ public record CallAuthorization(CallerIdentity caller, MethodDescriptor<?, ?> me
         return Optional.ofNullable(CURRENT.get());
     }
 
+    /** Whether the current call comes from the daemon or from a user with host access. */
+    public static boolean hasHostAccess(View view) {
+        return current()
+                .map(call -> call.check(view).has(Permission.HOST_ACCESS))
+                .orElse(true);
+    }
+
     /** Runs work that a user has caused earlier, as if the user made this call now. */
     public void run(Runnable work) {
         Context.current().withValue(CURRENT, this).run(work);

@@ -252,6 +252,13 @@ public record HostAccessPolicy(View view, StackScope scope) {
         }
     }
 
+    /** Whether some users may not change the tasks of the specification. */
+    static boolean hasAnyAccess(View view, ServiceSpec spec) {
+        return new HostAccessPolicy(view, new StackScope(List.of("*")))
+                .findServiceAccess(spec)
+                .isPresent();
+    }
+
     /** Whether some users may change the tasks of the second specification, but not those of the first. */
     public static boolean hasMoreAccess(View view, ServiceSpec first, ServiceSpec second) {
         return Stream.of(StackScope.ALL, new StackScope(List.of("*")))

@@ -1,8 +1,9 @@
 package org.skep.control.server.authz;
 
 import com.google.protobuf.Message;
-import java.util.function.BiPredicate;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.skep.api.SkepException;
 import org.skep.control.access.Permission;
 import org.skep.control.access.Principal;
@@ -15,11 +16,14 @@ import org.skep.store.Dependents;
 import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
-/** Ensures that no rollback gives a service with host access the secrets and configs of a user without that access. */
-public final class RestrictedContent {
+/** Keeps the secrets and configs of restricted users away from services with host access. */
+final class RestrictedContent {
     private RestrictedContent() {}
 
-    /** Refuses new content that an unsuccessful release may still need, and marks content that an earlier revision uses. */
+    /**
+     * Refuses new content that an unsuccessful release may still need. Marks the content of a restricted user, and any
+     * operator's content that an earlier revision uses with host access.
+     */
     static <T extends Message> T checkAndMark(
             HostAccessPolicy policy, Principal caller, ContentKind<T> kind, T object) {
         View view = policy.view();
@@ -32,35 +36,34 @@ public final class RestrictedContent {
                         () -> "a rollback would give " + kind.noun() + " " + name + " to service "
                                 + spec.getAnnotations().getName() + ", which has " + access
                                 + ", so the change")));
-        return new Dependents(view)
-                        .inHistory(Dependents.Target.ofContent(name))
-                        .filter(usesContent)
-                        .anyMatch(spec -> policy.findServiceAccess(spec).isPresent())
-                ? kind.write().apply(content.withRestrictedAuthor())
+        return policy.restrictsOperators()
+                        || new Dependents(view)
+                                .inHistory(Dependents.Target.ofContent(name))
+                                .filter(usesContent)
+                                .anyMatch(spec -> policy.findServiceAccess(spec).isPresent())
+                ? kind.write().apply(content.withRestrictedAuthor(true))
                 : object;
     }
 
-    /**
-     * @param restored has the IDs of the versions that its tasks would get
-     * @param restoresContent whether the rollback writes the earlier content of a secret or config, by noun and name
-     */
-    public static void checkRollback(
-            View view, ServiceSpec current, ServiceSpec restored, BiPredicate<String, String> restoresContent) {
+    /** Refuses a change that combines marked content with host access, also for an admin. */
+    static void checkService(View view, ServiceSpec before, ServiceSpec after) {
         for (ContentKind<?> kind : ContentKind.ALL) {
-            for (ContentReference use : kind.references(restored)) {
+            Set<String> kept =
+                    kind.references(before).stream().map(ContentReference::id).collect(Collectors.toSet());
+            for (ContentReference use : kind.references(after)) {
                 boolean marked = new ContentReader<>(kind, view)
                         .version(use.id())
-                        .filter(content -> content.version().getRestrictedAuthor())
+                        .filter(StoredContent::hasRestrictedAuthor)
                         .isPresent();
                 if (marked
-                        && !restoresContent.test(kind.noun(), use.name())
-                        && HostAccessPolicy.hasMoreAccess(view, restored, current)) {
+                        && (kept.contains(use.id())
+                                ? HostAccessPolicy.hasMoreAccess(view, after, before)
+                                : HostAccessPolicy.hasAnyAccess(view, after))) {
                     throw SkepException.state(
                             "RESTRICTED_CONTENT",
-                            "cannot restore the host access of service "
-                                    + restored.getAnnotations().getName() + ": a user without that access has changed "
-                                    + kind.noun() + " " + use.name(),
-                            "replace the content with \"" + kind.noun() + " update\", or deploy the service again");
+                            "service " + after.getAnnotations().getName() + " has host access, and cannot use "
+                                    + kind.noun() + " " + use.name() + ", which a user without that access has written",
+                            "as an admin, write content that you have checked with \"" + kind.noun() + " update\"");
                 }
             }
         }

@@ -63,6 +63,7 @@ public record StoredContent(
                         .setFirst(first.id)
                         .setName(first.name())
                         .setRollbackTo(rollbackTo)
+                        .setRestrictedAuthor(content.hasRestrictedAuthor())
                         .build(),
                 false);
     }
@@ -71,8 +72,13 @@ public record StoredContent(
         return new StoredContent(id, meta, annotations, other, templating, version, internal);
     }
 
-    public StoredContent withRestrictedAuthor() {
-        ContentVersion marked = version.toBuilder().setRestrictedAuthor(true).build();
+    public boolean hasRestrictedAuthor() {
+        return version.getRestrictedAuthor();
+    }
+
+    public StoredContent withRestrictedAuthor(boolean restricted) {
+        ContentVersion marked =
+                version.toBuilder().setRestrictedAuthor(restricted).build();
         return new StoredContent(id, meta, annotations, data, templating, marked, internal);
     }
 

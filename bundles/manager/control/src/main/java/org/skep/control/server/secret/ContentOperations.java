@@ -105,7 +105,10 @@ public record ContentOperations<T extends Message, S>(
                 next = writer.update(firstVersion, target, target.number());
             } else {
                 ContentValidator.checkData(kind, firstVersion.name(), request.getData(), newest.templating());
-                next = writer.update(firstVersion, newest.withData(request.getData()), /* rollbackTo= */ 0);
+                next = writer.update(
+                        firstVersion,
+                        newest.withData(request.getData()).withRestrictedAuthor(false),
+                        /* rollbackTo= */ 0);
             }
             List<String> updatedServiceIds =
                     writer.updateServices(firstVersion, request.getBy(), all -> true, all -> true);

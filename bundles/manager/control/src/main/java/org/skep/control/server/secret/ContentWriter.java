@@ -12,6 +12,7 @@ import java.util.function.UnaryOperator;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.control.server.InUseCheck;
+import org.skep.control.server.authz.CallAuthorization;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentValidator;
@@ -80,6 +81,10 @@ public record ContentWriter<T extends Message>(ContentKind<T> kind, Transaction 
     public StoredContent update(StoredContent first, StoredContent content, long rollbackTo) {
         StoredContent newest = contents().newest(first);
         if (content.hasContentOf(newest)) {
+            if (newest.hasRestrictedAuthor() && !content.hasRestrictedAuthor() && CallAuthorization.hasHostAccess(tx)) {
+                // An admin who writes the same content approves the content.
+                tx.update(kind.write().apply(newest.withRestrictedAuthor(false)));
+            }
             return newest;
         }
         StoredContent next = newest.nextVersion(first, content, rollbackTo);

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.Set;
 import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerDriverRegistry;
-import org.skep.control.server.authz.RestrictedContent;
 import org.skep.control.server.network.RoutingMeshValidator;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.control.server.volume.VolumeMountValidator;
@@ -169,7 +168,7 @@ public record ServiceWriter(
 
     /** @param target the revision that the specification comes from */
     Service rollback(Transaction tx, Service service, ServiceSpec spec, Revision target, Requester by) {
-        RestrictedContent.checkRollback(tx, service.getSpec(), spec, (noun, name) -> false);
+
         VolumeOperations.createMounted(service.getSpec(), spec, tx);
         Service.Builder changed = service.toBuilder().clearUpdateStatus();
         // A job has no rolling updates. It runs again instead.

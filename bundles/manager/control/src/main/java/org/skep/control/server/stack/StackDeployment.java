@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.control.server.authz.RestrictedContent;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentReference;
@@ -106,19 +105,12 @@ public final class StackDeployment {
         StackPruner pruner = new StackPruner(members, tx, this::addChange);
         pruner.pruneServices(removed);
         prepared.accept(this);
-        deployContents(spec);
+        deployContents(spec, mode);
         if (mode != Mode.ROLLBACK || members.isWholeSwarm()) {
             changes.replaceAll(this::withRevertWarning);
         }
         deployServices(spec.getServicesList(), mode);
-        if (mode == Mode.ROLLBACK) {
-            Set<StackObjects.Key> restored = StackObjects.of(spec).keySet();
-            changes.forEach(change -> RestrictedContent.checkRollback(
-                    tx,
-                    change.getBefore(),
-                    change.getAfter(),
-                    (noun, name) -> restored.contains(new StackObjects.Key(noun, name))));
-        }
+
         pruner.pruneUnused(removed);
         return changes();
     }
@@ -209,7 +201,7 @@ public final class StackDeployment {
      * @return the ID of the newest version
      */
     <T extends Message> String deployContent(
-            ContentKind<T> kind, Annotations annotations, ByteString data, Driver templating) {
+            ContentKind<T> kind, Annotations annotations, ByteString data, Driver templating, Mode deployMode) {
         String name = annotations.getName();
         ContentWriter<T> writer = new ContentWriter<>(kind, tx);
         Optional<StoredContent> existing = kind.table().apply(tx).named(name).map(kind.read());
@@ -228,7 +220,15 @@ public final class StackDeployment {
                 templating,
                 ContentVersion.getDefaultInstance(),
                 false);
-        StoredContent updatedVersion = writer.update(firstVersion, requested, /* rollbackTo= */ 0);
+        // The user of a rollback has not supplied the content.
+        boolean restricted = deployMode == Mode.ROLLBACK
+                && writer.contents().versions(firstVersion).stream()
+                        .filter(requested::hasContentOf)
+                        .map(StoredContent::hasRestrictedAuthor)
+                        .reduce(Boolean::logicalAnd)
+                        .orElse(false);
+        StoredContent updatedVersion =
+                writer.update(firstVersion, requested.withRestrictedAuthor(restricted), /* rollbackTo= */ 0);
         boolean same = updatedVersion.number() == previousVersion.number();
         addChange(same && firstVersion.equals(existing.get()) ? Action.NONE : Action.UPDATE, kind.noun(), name);
         if (!same) {
@@ -272,13 +272,13 @@ public final class StackDeployment {
                 .orElse(change);
     }
 
-    private void deployContents(StackSpec spec) {
+    private void deployContents(StackSpec spec, Mode mode) {
         spec.getSecretsList()
                 .forEach(secret -> deployContent(
-                        ContentKind.SECRET, secret.getAnnotations(), secret.getData(), secret.getTemplating()));
+                        ContentKind.SECRET, secret.getAnnotations(), secret.getData(), secret.getTemplating(), mode));
         spec.getConfigsList()
                 .forEach(config -> deployContent(
-                        ContentKind.CONFIG, config.getAnnotations(), config.getData(), config.getTemplating()));
+                        ContentKind.CONFIG, config.getAnnotations(), config.getData(), config.getTemplating(), mode));
     }
 
     /** Writes all services before validating any, because a port may move from one service to another. */

@@ -181,7 +181,8 @@ record StackRestoreWriter(StackMembers saved) {
                         kind,
                         backup.find(use.name()).annotations(),
                         old.get().data(),
-                        old.get().templating()));
+                        old.get().templating(),
+                        StackDeployment.Mode.ROLLBACK));
     }
 
     /** If services of the backup were rolled back, the stack does not run the revision of an unsuccessful release. */
