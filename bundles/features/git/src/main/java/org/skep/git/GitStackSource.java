@@ -65,6 +65,7 @@ public final class GitStackSource implements StackSource {
             state.put(SyncState.ROLLBACKS, new Rollbacks(state.stack().manualRollbacks()));
             state.put(SyncState.DEPLOY_REQUEST, SyncState.Request.create());
             state.delete(SyncState.SUSPENSION);
+            state.delete(SyncState.REDEPLOY);
             if (state.stack().services().isEmpty()) {
                 // The controller would take the missing services for a removal of the stack.
                 state.delete(SyncState.RELEASE);

@@ -13,6 +13,7 @@ import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
 import org.skep.api.command.StackScoped;
 import org.skep.api.command.TimeoutOption;
+import org.skep.api.stack.StackDeployer;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
 import org.skep.git.SyncState.Request;
@@ -44,9 +45,11 @@ public final class StackSync implements ShellCommand {
     private boolean quiet;
 
     private final Swarm swarm;
+    private final StackDeployer deployer;
 
     @Activate
-    public StackSync(@Reference Swarm swarm) {
+    public StackSync(@Reference Swarm swarm, @Reference StackDeployer deployer) {
+        this.deployer = deployer;
         this.swarm = swarm;
     }
 
@@ -55,8 +58,17 @@ public final class StackSync implements ShellCommand {
         SwarmView view = swarm.view();
         GitStack before = GitStack.require(view, name);
         GitStack.requireNotPaused(view, name);
-        swarm.update(tx ->
-                tx.put(SyncState.DEPLOY_REQUEST, GitStack.require(tx, name).name(), Request.create()));
+        swarm.update(tx -> {
+            GitStack stack = GitStack.require(tx, name);
+            StateWriter state = new StateWriter(tx, stack);
+            deployer.lesserUser(session, stack.source().user())
+                    .flatMap(
+                            user -> stack.get(SyncState.ATTEMPT).map(last -> new SyncState.Redeploy(last.tree(), user)))
+                    .ifPresentOrElse(
+                            redeploy -> state.put(SyncState.REDEPLOY, redeploy),
+                            () -> state.delete(SyncState.REDEPLOY));
+            state.put(SyncState.DEPLOY_REQUEST, Request.create());
+        });
         return detach.isSet()
                 ? Outcome.text(name)
                 : new DeployWaiter(swarm, session, quiet)

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.stack.StackDeployer;
+import org.skep.api.stack.StackUser;
 import org.skep.api.swarm.Operations;
 import org.skep.api.swarm.ReleaseInfo;
 import org.skep.api.swarm.Swarm;
@@ -145,8 +146,22 @@ record SyncOperation(GitStack stack, Instant start, DeployLog log, Repositories 
         log.add("Deploying commit " + GitStack.shorten(commit) + " of "
                 + stack.source().location());
         Attempt attempt = new Attempt(commit, tree, Attempt.State.BUILDING, "");
+        Optional<StackUser> requester = stack.get(SyncState.REDEPLOY)
+                .filter(redeploy -> redeploy.tree().equals(tree))
+                .map(SyncState.Redeploy::user);
         StateWriter.apply(swarm, stack, state -> {
             state.put(SyncState.ATTEMPT, attempt);
+            // A request that has arrived during the download would repeat these files.
+            if (requester.isEmpty()) {
+                state.stack()
+                        .get(SyncState.REDEPLOY)
+                        .filter(any -> !state.stack()
+                                .get(SyncState.DEPLOY_REQUEST)
+                                .equals(stack.get(SyncState.DEPLOY_REQUEST)))
+                        .ifPresentOrElse(
+                                later -> state.put(SyncState.REDEPLOY, new SyncState.Redeploy(tree, later.user())),
+                                () -> state.delete(SyncState.REDEPLOY));
+            }
             retry.ifPresent(retries -> state.put(SyncState.IMAGE_RETRIES, retries));
             log.store(state);
         });
@@ -157,7 +172,7 @@ record SyncOperation(GitStack stack, Instant start, DeployLog log, Repositories 
         flags.addAll(stack.source().deployFlags());
         try {
             deployer.deploy(
-                    stack.source().user(),
+                    requester.orElse(stack.source().user()),
                     stack.name(),
                     flags,
                     download.snapshot().archive().get(),

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.skep.api.stack.StackUser;
 import org.skep.api.swarm.ResourceType;
 import org.skep.api.swarm.SwarmTransaction;
 
@@ -29,6 +30,7 @@ public final class SyncState {
     static final ResourceType<Drift> DRIFT = ResourceType.of("drift", Drift.class);
     static final ResourceType<Rollbacks> ROLLBACKS = ResourceType.of("rollbacks", Rollbacks.class);
     static final ResourceType<ImageRetries> IMAGE_RETRIES = ResourceType.of("image-retries", ImageRetries.class);
+    static final ResourceType<Redeploy> REDEPLOY = ResourceType.of("redeploy", Redeploy.class);
     static final ResourceType<Log> LOG = ResourceType.of("log", Log.class);
 
     private SyncState() {}
@@ -47,6 +49,7 @@ public final class SyncState {
                         DRIFT,
                         ROLLBACKS,
                         IMAGE_RETRIES,
+                        REDEPLOY,
                         LOG)
                 .forEach(type -> tx.delete(type, stack));
     }
@@ -57,6 +60,9 @@ public final class SyncState {
             return new Request(UUID.randomUUID().toString());
         }
     }
+
+    /** Files that Skep would not deploy again by itself, and the user with fewer rights who has requested that. */
+    public record Redeploy(String tree, StackUser user) {}
 
     public record Suspension(String reason, Instant since) {}
 

@@ -52,6 +52,8 @@ final class GitFixture implements Repositories, StackDeployer, AutoCloseable {
     /** The commits that were passed to {@link #deploy}. */
     final List<String> deploys = new ArrayList<>();
 
+    final List<String> deployUsers = new ArrayList<>();
+    Optional<StackUser> lesserUser = Optional.empty();
     int checks;
     List<String> registry = List.of();
     Optional<SkepException> connectError = Optional.empty();
@@ -167,6 +169,11 @@ final class GitFixture implements Repositories, StackDeployer, AutoCloseable {
     }
 
     @Override
+    public Optional<StackUser> lesserUser(Session caller, StackUser owner) {
+        return lesserUser;
+    }
+
+    @Override
     public void authorize(StackUser user, String stack, List<String> secrets) {
         if (userError.isPresent()) {
             throw userError.get();
@@ -176,7 +183,7 @@ final class GitFixture implements Repositories, StackDeployer, AutoCloseable {
     @Override
     public void deploy(StackUser user, String stack, List<String> flags, InputStream archive, Consumer<String> log)
             throws InterruptedException {
-        assertThat(user.name()).isEqualTo("ann");
+        deployUsers.add(user.name());
         assertThat(flags).containsExactly("--resolve-image=changed", "--prune=true");
         String[] content =
                 new Scanner(archive, StandardCharsets.UTF_8).nextLine().split(" ");

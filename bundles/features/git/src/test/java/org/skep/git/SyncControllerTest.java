@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.api.alert.Condition;
+import org.skep.api.stack.StackUser;
 import org.skep.api.swarm.Controller;
 import org.skep.api.swarm.RestoreMode;
 import org.skep.api.swarm.Swarm;
@@ -50,7 +51,7 @@ class SyncControllerTest {
     }
 
     private void sync() {
-        git.run(new StackSync(swarm.swarm()), "--detach", STACK);
+        git.run(new StackSync(swarm.swarm(), git), "--detach", STACK);
     }
 
     private void release(String commit, String files) {
@@ -60,6 +61,17 @@ class SyncControllerTest {
 
     private void pollOften() {
         swarm.advance(INTERVAL.multipliedBy(5));
+    }
+
+    @Test
+    void repeatedFilesAreDeployedWithTheLesserRights() {
+        git.lesserUser = Optional.of(new StackUser("ci", "id"));
+        sync();
+        git.push("c2", "v2");
+        sync();
+        release("c3", "v1");
+
+        assertThat(git.deployUsers).containsExactly("ann", "ci", "ann", "ann");
     }
 
     @Test

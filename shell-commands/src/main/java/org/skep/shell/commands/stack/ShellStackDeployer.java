@@ -65,9 +65,21 @@ public final class ShellStackDeployer implements StackDeployer {
                         "log in as a user of the swarm; see \"user ls\""));
     }
 
+    @Override
+    public Optional<StackUser> lesserUser(Session session, StackUser owner) {
+        String name = session.user();
+        boolean lesser = !session.role().includes(role(owner))
+                || control.scopeOf(name).isLimited()
+                        && !control.scopeOf(owner.name()).isLimited();
+        return lesser
+                ? Optional.of(users.isOnlySwarmUser(name) ? userOf(session) : new StackUser(name, ""))
+                : Optional.empty();
+    }
+
+    /** Apart from {@code local}, only {@link #lesserUser} returns a user of one node, who has no ID. */
     private Role role(StackUser user) {
-        if (user.name().equals(UserRules.LOCAL)) {
-            return Role.ADMIN;
+        if (user.id().isEmpty()) {
+            return user.name().equals(UserRules.LOCAL) ? Role.ADMIN : Role.OPERATOR;
         }
         return users.swarmUserId(user.name())
                 .filter(user.id()::equals)

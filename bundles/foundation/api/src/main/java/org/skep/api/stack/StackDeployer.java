@@ -3,6 +3,7 @@ package org.skep.api.stack;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ProviderType;
 import org.skep.api.command.Session;
@@ -18,6 +19,9 @@ public interface StackDeployer {
      *     could not check the rights of that user
      */
     StackUser userOf(Session session);
+
+    /** Returns the user of a command if that user has fewer rights than the owner of a deploy. */
+    Optional<StackUser> lesserUser(Session session, StackUser owner);
 
     /**
      * Checks that the user may currently deploy the stack and use the secrets with these names.

@@ -1,5 +1,5 @@
 /** Stacks that plug-ins deploy, such as the stacks of a Git repository. */
-@Version("0.2.0")
+@Version("0.3.0")
 @Export
 package org.skep.api.stack;
 

@@ -3,6 +3,7 @@ package org.skep.simulation.release;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.skep.api.command.Session;
 import org.skep.api.stack.StackDeployer;
@@ -39,6 +40,11 @@ final class SimulatedRepository implements Repositories, Repositories.Head, Stac
     @Override
     public StackUser userOf(Session session) {
         return new StackUser(user, "");
+    }
+
+    @Override
+    public Optional<StackUser> lesserUser(Session session, StackUser owner) {
+        return Optional.empty();
     }
 
     @Override
