@@ -123,6 +123,14 @@ public final class GitStackSource implements StackSource {
     }
 
     @Override
+    public List<String> stacksOf(String user) throws InterruptedException {
+        return GitStack.all(view()).stream()
+                .filter(stack -> stack.source().user().name().equals(user))
+                .map(GitStack::name)
+                .toList();
+    }
+
+    @Override
     public boolean printDeployLog(String name, boolean follow, Session session) throws InterruptedException {
         if (GitStack.find(swarm.view(), name).isEmpty()) {
             return false;

@@ -64,6 +64,12 @@ class SyncControllerTest {
     }
 
     @Test
+    void listsTheStacksOfAUser() throws InterruptedException {
+        assertThat(git.source.stacksOf("ann")).containsExactly(STACK);
+        assertThat(git.source.stacksOf("ci")).isEmpty();
+    }
+
+    @Test
     void repeatedFilesAreDeployedWithTheLesserRights() {
         git.lesserUser = Optional.of(new StackUser("ci", "id"));
         sync();

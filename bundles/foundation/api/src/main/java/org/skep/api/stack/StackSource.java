@@ -72,6 +72,11 @@ public interface StackSource {
 
     Listing list(ListOptions options) throws InterruptedException;
 
+    /** Returns the stacks whose deploys have the rights of this user of the swarm, for {@code user rm}. */
+    default List<String> stacksOf(String user) throws InterruptedException {
+        return List.of();
+    }
+
     /**
      * Prints the output of the stack's last deploy, for {@code stack logs --deploy}.
      *

@@ -20,6 +20,7 @@ import org.skep.control.server.FeatureLevelCheck;
 import org.skep.control.server.ManagerStore;
 import org.skep.control.server.MethodBindings;
 import org.skep.control.server.NodeFanOut;
+import org.skep.control.server.volume.BackupRights;
 import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ErrorValues;
 import org.skep.pki.UserCertificates;
@@ -39,6 +40,8 @@ import org.skep.protocol.access.UserCredential;
 import org.skep.protocol.access.UserLimits;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.reach.ReachRequest;
+import org.skep.protocol.revision.StackRelease;
+import org.skep.store.Revisions;
 import org.skep.store.View;
 
 /** Serves the Control API call that changes swarm users, and distributes the change to the nodes. */
@@ -77,10 +80,29 @@ public record UserOperations(ManagerStore store, Clock clock) implements Control
                         "the users of the swarm and their keys would exceed 1 MiB",
                         "remove users, keys or expired certificates first");
             }
+            if (change.hasRemove()) {
+                response.addAllWarnings(stoppedWork(
+                        tx,
+                        UserRules.find(cluster.getAccess(), change.getName())
+                                .orElseThrow()
+                                .getId()));
+            }
             tx.update(cluster.toBuilder().setAccess(access).build());
             return response;
         });
         return result.addAllWarnings(distribute(change.getName())).build();
+    }
+
+    /** Describes the stored work that has the rights of a user. */
+    private static List<String> stoppedWork(View view, String userId) {
+        Stream<String> backups = view.volumes().all().stream()
+                .flatMap(volume -> new BackupRights(view, volume).describeSettingsOf(userId).stream());
+        Stream<String> releases = view.revisions().all().stream()
+                .filter(revision -> revision.getRecord().getUserId().equals(userId)
+                        && revision.getRelease().getResult() == StackRelease.Result.IN_PROGRESS)
+                .map(revision -> "the unfinished release of stack " + Revisions.stackOf(revision)
+                        + " cannot be rolled back automatically");
+        return Stream.concat(backups, releases).sorted().toList();
     }
 
     private SwarmAccess apply(UserChange change, SwarmAccess before, UserChangeResult.Builder result) {

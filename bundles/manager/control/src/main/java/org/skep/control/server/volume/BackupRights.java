@@ -69,6 +69,20 @@ public record BackupRights(View view, Volume volume, List<BackupSettingUser> use
                         || !new HostAccessPolicy(view, scope).isPrivilegedVolume(Names.of(volume)));
     }
 
+    /** Describes the effect of the user's removal, if the user has chosen a setting. */
+    public Optional<String> describeSettingsOf(String userId) {
+        return users.stream()
+                .filter(user -> user.getId().equals(userId))
+                .map(user -> name(user.getSetting()))
+                .reduce((first, second) -> first + ", " + second)
+                .map(names -> "backups or restore tests of volume " + Names.of(volume)
+                        + " fail until another user sets these backup settings again: " + names);
+    }
+
+    private static String name(BackupSetting setting) {
+        return setting.name().substring("BACKUP_SETTING_".length()).toLowerCase(Locale.ROOT);
+    }
+
     private SwarmAccess access() {
         return view.cluster().orElse(Cluster.getDefaultInstance()).getAccess();
     }
@@ -78,7 +92,7 @@ public record BackupRights(View view, Volume volume, List<BackupSettingUser> use
     }
 
     private SkepException forbidden(BackupSetting setting, String cause) {
-        String name = setting.name().substring("BACKUP_SETTING_".length()).toLowerCase(Locale.ROOT);
+        String name = name(setting);
         return SkepException.state(
                 ErrorCodes.FORBIDDEN,
                 "cannot apply the backup setting \"" + name + "\": " + cause,

@@ -14,6 +14,7 @@ import org.skep.protocol.FeatureLevel;
 import org.skep.protocol.Secret;
 import org.skep.protocol.Task;
 import org.skep.protocol.Volume;
+import org.skep.protocol.access.UserChange;
 import org.skep.protocol.control.DeployStackRequest;
 import org.skep.protocol.volume.BackupSetting;
 import org.skep.protocol.volume.SnapshotRetention;
@@ -87,6 +88,16 @@ class BackupSettingsWriterTest extends AuthorizationTestBase {
         task.getServiceAnnotationsBuilder().putLabels(Stacks.LABEL, stack);
         new BackupRights(managers.store().view(), volume())
                 .require(BackupSetting.BACKUP_SETTING_BEFORE, List.of(task.build()));
+    }
+
+    @Test
+    void removalOfAUserNamesTheUsersSettings() throws InterruptedException {
+        deploy(Role.OPERATOR, keeping(8).addBefore("dump"));
+        UserChange removal =
+                UserChange.newBuilder().setName("operator").setRemove(true).build();
+
+        assertThat(control.leader().call(leader -> leader.changeUser(removal)).getWarningsList())
+                .anyMatch(warning -> warning.matches("backups .* of volume .*before.*"));
     }
 
     @Test
