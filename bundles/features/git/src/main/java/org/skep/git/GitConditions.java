@@ -10,9 +10,9 @@ import org.skep.api.alert.Condition;
 import org.skep.api.alert.ConditionSource;
 import org.skep.api.alert.Severity;
 import org.skep.api.swarm.Swarm;
+import org.skep.api.text.FailureText;
 import org.skep.git.SyncState.Attempt;
 import org.skep.git.SyncState.Suspension;
-import org.skep.git.remote.RemoteText;
 
 /** Reports stacks that do not match their repositories. The alerts plug-in itself reports automatic rollbacks. */
 @Component
@@ -58,21 +58,21 @@ public final class GitConditions implements ConditionSource {
             return of(
                     stack,
                     "git-deploy-failed",
-                    "was not updated: " + failed.get().error(),
+                    "was not updated: " + FailureText.describe(failed.get().error(), "stack ls --no-trunc"),
                     Duration.ZERO);
         }
         if (!stack.checkError().isEmpty()) {
             return of(stack, "git-check-failed", "receives no commits: " + stack.checkError(), CHECK_DELAY);
         }
         return stack.has(SyncState.DRIFT)
-                ? of(stack, "git-drift", "differs from its repository", DRIFT_DELAY)
+                ? of(stack, "git-drift", "differs from its repository; see \"stack ls --no-trunc\"", DRIFT_DELAY)
                 : Optional.empty();
     }
 
     private static Optional<Condition> of(GitStack stack, String type, String problem, Duration delay) {
         String summary = "Stack " + stack.name() + " " + problem + " (deployed " + commit(stack.deployedCommit())
                 + ", newest " + commit(stack.newestCommit())
-                + (stack.drift().isEmpty() ? "" : ", drift " + RemoteText.printable(stack.drift())) + ")";
+                + ")";
         return Optional.of(
                 new Condition(type, stack.name(), Optional.of(stack.name()), Severity.WARNING, summary, delay));
     }

@@ -139,7 +139,8 @@ class SyncControllerTest {
         assertThat(git.conditions())
                 .extracting(Condition::summary)
                 .containsExactly(
-                        "Stack shop was not updated: commit c2 failed: cannot build web (deployed c1, newest c3)");
+                        "Stack shop was not updated: commit c2 failed, cannot build; see \"stack ls --no-trunc\""
+                                + " (deployed c1, newest c3)");
         git.source.printDeployLog(STACK, false, git.session);
         assertThat(git.output.toString(StandardCharsets.UTF_8))
                 .isEqualTo("Deploying commit c2 of https://example.com/shop\nbuilding broken\n");
@@ -268,7 +269,7 @@ class SyncControllerTest {
         swarm.deploy(GitFixture.web("fix").label("com.docker.stack.namespace", STACK));
         pollOften();
         assertThat(git.state()).isEqualTo("drifted c1 c1");
-        assertThat(git.conditions().get(0).summary()).contains("drift shop_web: image web:v1 -> web:fix");
+        assertThat(git.conditions().get(0).summary()).contains("stack ls").doesNotContain("web:fix");
 
         sync();
         git.finishRelease();

@@ -10,6 +10,7 @@ import org.skep.api.alert.Condition;
 import org.skep.api.alert.ConditionSource;
 import org.skep.api.alert.Severity;
 import org.skep.api.swarm.Swarm;
+import org.skep.api.text.FailureText;
 
 /** Reports a reboot that has stopped, because no client may be waiting for the result. */
 @Component
@@ -36,7 +37,8 @@ public final class RebootConditions implements ConditionSource {
                         reboot.step().hostname(),
                         Optional.empty(),
                         Severity.WARNING,
-                        "The reboot of node " + reboot.step().hostname() + " has stopped: " + reboot.message(),
+                        "The reboot of node " + reboot.step().hostname() + " has stopped: "
+                                + FailureText.describe(reboot.message(), "node reboot"),
                         Duration.ZERO))
                 .toList();
     }

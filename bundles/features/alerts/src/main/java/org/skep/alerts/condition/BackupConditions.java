@@ -10,6 +10,7 @@ import org.skep.alerts.text.Texts;
 import org.skep.api.alert.Condition;
 import org.skep.api.alert.Severity;
 import org.skep.api.swarm.BackupInfo;
+import org.skep.api.text.FailureText;
 
 /** Finds the conditions of a volume's backups. */
 final class BackupConditions {
@@ -26,7 +27,8 @@ final class BackupConditions {
     static Optional<Instant> check(BackupInfo backup, Instant now, Consumer<Condition> found) {
         String prefix = "The backup of volume " + backup.volume();
         if (backup.failure().isPresent()) {
-            String summary = prefix + " failed: " + backup.failure().get();
+            String summary = prefix + " failed: "
+                    + FailureText.describe(backup.failure().get(), "volume inspect " + backup.volume());
             found.accept(warning("backup-failed", backup, summary, Duration.ZERO));
         }
         Optional<Instant> unfinished = backup.activeSince().filter(time -> now.isAfter(time.plus(MAX_DURATION)));

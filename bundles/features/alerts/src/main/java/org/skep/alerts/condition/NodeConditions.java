@@ -13,6 +13,7 @@ import org.skep.api.alert.Severity;
 import org.skep.api.swarm.ManagerHealth;
 import org.skep.api.swarm.NodeInfo;
 import org.skep.api.swarm.SwarmView;
+import org.skep.api.text.FailureText;
 
 /** Finds the conditions of nodes and managers in one view. */
 public final class NodeConditions {
@@ -90,7 +91,7 @@ public final class NodeConditions {
         if (!failures.isEmpty()) {
             String summary = "The drain of node " + name + " cannot move " + failures.firstKey()
                     + (failures.size() > 1 ? " and " + (failures.size() - 1) + " more" : "") + ": "
-                    + failures.get(failures.firstKey());
+                    + FailureText.describe(failures.get(failures.firstKey()), "node drain " + name);
             conditions.add(warning("drain-blocked", name, summary, Duration.ZERO));
         }
     }

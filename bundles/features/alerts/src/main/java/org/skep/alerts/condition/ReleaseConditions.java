@@ -3,9 +3,11 @@ package org.skep.alerts.condition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.skep.api.alert.Condition;
 import org.skep.api.alert.Severity;
 import org.skep.api.swarm.ReleaseInfo;
+import org.skep.api.text.FailureText;
 
 /** Finds the stacks whose latest release was rolled back automatically. */
 public final class ReleaseConditions {
@@ -22,8 +24,15 @@ public final class ReleaseConditions {
                         release.stack(),
                         Optional.of(release.stack()),
                         Severity.WARNING,
-                        describe(release) + " was rolled back: " + release.reason(),
+                        describe(release) + " was rolled back: " + failedService(release)
+                                + FailureText.describe(release.reason(), "stack history --no-trunc " + release.stack()),
                         Duration.ZERO));
+    }
+
+    /** A reason starts with the name of the service that has failed, if there is such a service. */
+    private static String failedService(ReleaseInfo release) {
+        String start = release.reason().split(": ", 2)[0];
+        return start.matches(Pattern.quote(release.stack()) + "_[\\w.-]+") ? start + ": " : "";
     }
 
     /** Returns a phrase such as {@code Release 4 of stack shop (commit 1a2b3c4, by ci)}. */

@@ -15,6 +15,7 @@ import org.skep.api.swarm.RunInfo;
 import org.skep.api.swarm.ServiceInfo;
 import org.skep.api.swarm.SwarmView;
 import org.skep.api.swarm.TaskInfo;
+import org.skep.api.text.FailureText;
 
 /** Finds the conditions of services and jobs in one view. */
 final class ServiceConditions {
@@ -51,16 +52,22 @@ final class ServiceConditions {
         List<TaskInfo> tasks = view.tasks(service.id());
         boolean paused = service.updateState() == ServiceInfo.UpdateState.PAUSED;
         if (paused) {
-            String summary = "The update of service " + service.name() + " is paused: " + service.reason();
+            String summary = "The update of service " + service.name() + " is paused: "
+                    + FailureText.describe(service.reason(), "service explain " + service.name());
             conditions.add(condition("update-paused", service, Severity.CRITICAL, summary, Duration.ZERO));
         } else if (service.updateState() == ServiceInfo.UpdateState.ROLLED_BACK) {
             String summary = "The update of service " + service.name() + " failed and was rolled back"
-                    + (service.updateFailure().isEmpty() ? "" : ": " + service.updateFailure());
+                    + (service.updateFailure().isEmpty()
+                            ? ""
+                            : ": "
+                                    + FailureText.describe(
+                                            service.updateFailure(), "service ps --no-trunc " + service.name()));
             conditions.add(condition("update-rolled-back", service, Severity.WARNING, summary, Duration.ZERO));
         }
         boolean crashLooping = !service.definition().job() && tasks.stream().anyMatch(this::isCrashLooping);
         if (crashLooping) {
-            String summary = "Tasks of service " + service.name() + " fail soon after they start" + lastError(tasks);
+            String summary = "Tasks of service " + service.name() + " fail soon after they start: "
+                    + FailureText.describe(lastError(tasks), "service explain " + service.name());
             conditions.addUnless(paused, condition("crash-loop", service, Severity.CRITICAL, summary, DELAY));
         }
         if (service.definition().onDemand()) {
@@ -90,7 +97,7 @@ final class ServiceConditions {
                 .filter(task -> task.state() == TaskInfo.State.FAILED)
                 .filter(task -> !task.error().isEmpty())
                 .max(Comparator.comparing(TaskInfo::since))
-                .map(task -> ": " + task.error())
+                .map(TaskInfo::error)
                 .orElse("");
     }
 
@@ -101,7 +108,8 @@ final class ServiceConditions {
                 return;
             }
             if (run.state() == RunInfo.State.FAILED) {
-                String summary = "Run " + run.number() + " of job " + service.name() + " failed: " + run.reason();
+                String summary = "Run " + run.number() + " of job " + service.name() + " failed: "
+                        + FailureText.describe(run.reason(), "service runs " + service.name());
                 conditions.add(condition("job-failed", service, Severity.WARNING, summary, Duration.ZERO));
                 return;
             }
@@ -124,10 +132,12 @@ final class ServiceConditions {
 
     private static Condition stuck(ServiceInfo service) {
         if (service.definition().job() && !service.definition().onDemand()) {
-            String summary = "Job " + service.name() + " cannot complete: " + service.reason();
+            String summary = "Job " + service.name() + " cannot complete: "
+                    + FailureText.describe(service.reason(), "service explain " + service.name());
             return condition("job-failed", service, Severity.WARNING, summary, STUCK_DELAY);
         }
-        String summary = "Service " + service.name() + " is stuck: " + service.reason();
+        String summary = "Service " + service.name() + " is stuck: "
+                + FailureText.describe(service.reason(), "service explain " + service.name());
         return condition("service-stuck", service, Severity.CRITICAL, summary, STUCK_DELAY);
     }
 

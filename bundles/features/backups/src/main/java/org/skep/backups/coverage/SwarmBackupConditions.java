@@ -17,6 +17,7 @@ import org.skep.api.alert.Severity;
 import org.skep.api.swarm.Resource;
 import org.skep.api.swarm.Swarm;
 import org.skep.api.swarm.SwarmView;
+import org.skep.api.text.FailureText;
 import org.skep.backups.state.ExistingData;
 import org.skep.backups.state.Job;
 import org.skep.backups.state.Restore;
@@ -71,7 +72,11 @@ public final class SwarmBackupConditions implements ConditionSource {
         view.resources(Job.RESULT).stream()
                 .map(Resource::value)
                 .filter(Job.Result::failed)
-                .forEach(result -> conditions.add(of(result.job(), "failed", result.failure(), Duration.ZERO)));
+                .forEach(result -> conditions.add(of(
+                        result.job(),
+                        "failed",
+                        result.job() + " failed: " + FailureText.describe(result.failure(), "backup status"),
+                        Duration.ZERO)));
         dueTimes(view).forEach((job, due) -> {
             if (swarm.now().isAfter(due.plus(MAX_DELAY))) {
                 conditions.add(of(
@@ -84,8 +89,11 @@ public final class SwarmBackupConditions implements ConditionSource {
         view.resources(Job.RUN).stream()
                 .map(Resource::value)
                 .filter(Job.Run::isReplaceable)
-                .forEach(run -> conditions.add(
-                        of(run.job(), "stalled", run.job() + " is incomplete. " + run.step(), STALL_DELAY)));
+                .forEach(run -> conditions.add(of(
+                        run.job(),
+                        "stalled",
+                        run.job() + " is incomplete: " + FailureText.describe(run.step(), "backup status"),
+                        STALL_DELAY)));
         Findings.stored(view).problems().values().stream()
                 .filter(Findings.Problem::missing)
                 .findFirst()

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.text.FailureText;
 import org.skep.control.server.NodeCall;
 import org.skep.control.server.volume.BackupRights;
 import org.skep.control.server.volume.BackupTargets;
@@ -124,7 +125,11 @@ final class BackupRunner implements Runnable {
             LOG.info("the {} of volume {} is complete", BackupRuns.noun(run), volumeName);
             return volume -> BackupRuns.succeed(volume, run.getId(), clock.get());
         } catch (SkepException e) {
-            LOG.warn("the {} of volume {} failed: {}", BackupRuns.noun(run), volumeName, e.getMessage());
+            LOG.warn(
+                    "the {} of volume {} failed: {}",
+                    BackupRuns.noun(run),
+                    volumeName,
+                    FailureText.describe(e.getMessage(), "volume inspect " + volumeName));
             return volume -> BackupRuns.fail(volume, run.getId(), e, clock.get());
         } catch (RuntimeException e) {
             LOG.error("the {} of volume {} failed", BackupRuns.noun(run), volumeName, e);

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.text.FailureText;
 import org.skep.control.server.NodeCall;
 import org.skep.control.server.volume.OutdatedCopies;
 import org.skep.control.server.volume.VolumeMoveValidator;
@@ -100,7 +101,10 @@ final class VolumeMoveRun {
                         .setError(result)
                         .setFinishedAt(Times.timestamp(clock.instant()))));
         if (!switched) {
-            LOG.warn("cannot move volume {}: {}", String.join(", ", names()), error);
+            LOG.warn(
+                    "cannot move volume {}: {}",
+                    String.join(", ", names()),
+                    FailureText.describe(error, "volume inspect"));
         }
     }
 

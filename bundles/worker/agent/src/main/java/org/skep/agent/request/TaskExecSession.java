@@ -139,7 +139,10 @@ final class TaskExecSession implements ExecSink, MessageSink<ToNode> {
         if (cause instanceof SkepException known) {
             sendLast(problem(known.code(), known.getMessage()));
         } else {
-            LOG.warn("a command in task {} could not be started: {}", request.getTaskId(), cause.toString());
+            LOG.warn(
+                    "a command in task {} could not be started: {}",
+                    request.getTaskId(),
+                    cause.getClass().getName());
             sendLast(problem("EXEC_FAILED", "the node could not start the command: " + cause.getMessage()));
         }
     }

@@ -25,6 +25,7 @@ import org.skep.api.network.SwarmNetworks;
 import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.RuntimeVolume;
+import org.skep.api.text.FailureText;
 import org.skep.api.util.KeyedLock;
 import org.skep.api.volume.VolumeDescription;
 import org.skep.api.volume.VolumeDriver;
@@ -458,7 +459,7 @@ public final class TaskAttachments {
             if (e instanceof SkepException known && known.code().equals(RuntimeDriver.UNAVAILABLE)) {
                 throw e;
             }
-            LOG.warn("cannot release a volume or network of a task: {}", e.toString());
+            LOG.warn("cannot release a volume or network of a task: {}", FailureText.describe(e.toString(), "node ps"));
         }
         if (Thread.interrupted()) {
             throw new InterruptedException();

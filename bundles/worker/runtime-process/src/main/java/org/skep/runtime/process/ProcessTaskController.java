@@ -25,6 +25,7 @@ import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
 import org.skep.api.runtime.TaskRuntimeStatus;
 import org.skep.api.runtime.TaskUsage;
+import org.skep.api.text.FailureText;
 import org.skep.api.util.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -333,7 +334,7 @@ final class ProcessTaskController implements TaskController {
     }
 
     private void onUnhealthy(String reason) {
-        LOG.info("task {} is {}", task.id(), reason);
+        LOG.info("stopping task {}: {}", task.id(), FailureText.describe(reason, "task inspect " + task.id()));
         try {
             directory.reason(reason);
         } catch (IOException e) {

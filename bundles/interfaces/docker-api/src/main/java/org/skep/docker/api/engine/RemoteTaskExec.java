@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.skep.api.SkepException;
+import org.skep.api.text.FailureText;
 import org.skep.control.TaskAccess;
 import org.skep.docker.api.http.DisconnectWatcher;
 import org.skep.docker.json.Tree;
@@ -221,7 +222,10 @@ final class RemoteTaskExec {
 
         @Override
         void fail(SkepException e) {
-            LOG.info("A detached command in container {} failed: {}", containerId, e.getMessage());
+            LOG.info(
+                    "A detached command in container {} failed: {}",
+                    containerId,
+                    FailureText.describe(e.getMessage(), "events"));
         }
 
         @Override

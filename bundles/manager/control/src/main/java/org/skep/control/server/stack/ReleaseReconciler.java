@@ -14,6 +14,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.text.FailureText;
 import org.skep.control.Stacks;
 import org.skep.control.server.stack.ReleaseUndo.LaterUpdates;
 import org.skep.control.support.ControlErrors;
@@ -164,7 +165,7 @@ public final class ReleaseReconciler implements Reconciler {
                         "Rolled back stack {} to revision {}: {}",
                         stack,
                         target.get().getNumber(),
-                        reason);
+                        FailureText.describe(reason, "stack history --no-trunc " + stack));
                 return;
             } catch (SkepException e) {
                 if (e.code().equals(ErrorCodes.OUT_OF_SEQUENCE)) {

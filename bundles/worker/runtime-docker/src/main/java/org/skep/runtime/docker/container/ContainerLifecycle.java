@@ -18,6 +18,7 @@ import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
 import org.skep.api.runtime.TaskRuntimeStatus;
+import org.skep.api.text.FailureText;
 import org.skep.runtime.docker.client.EngineGateway;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -417,7 +418,7 @@ public final class ContainerLifecycle {
         boolean first = unhealthyReason.isEmpty();
         unhealthyReason = reason;
         if (first) {
-            LOG.info("Stopping task {}: {}", task.name(), reason);
+            LOG.info("Stopping task {}: {}", task.name(), FailureText.describe(reason, "task inspect " + task.id()));
         }
         inBackground(stopExecutor, stopAction);
     }

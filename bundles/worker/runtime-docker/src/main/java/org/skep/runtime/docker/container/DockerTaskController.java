@@ -41,6 +41,7 @@ import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskExit;
 import org.skep.api.runtime.TaskRuntimeStatus;
 import org.skep.api.runtime.TaskUsage;
+import org.skep.api.text.FailureText;
 import org.skep.runtime.docker.client.EngineErrors;
 import org.skep.runtime.docker.client.EngineGateway;
 import org.skep.runtime.docker.exec.DockerAttachSession;
@@ -192,7 +193,10 @@ public final class DockerTaskController implements TaskController {
             lifecycle.onCreated(id);
             return true;
         } catch (DockerException e) {
-            LOG.info("Task {} gets a new container: {}", task.name(), EngineErrors.toLine(e));
+            LOG.info(
+                    "Task {} gets a new container: {}",
+                    task.name(),
+                    FailureText.describe(EngineErrors.toLine(e), "task inspect " + task.id()));
             return false;
         }
     }
