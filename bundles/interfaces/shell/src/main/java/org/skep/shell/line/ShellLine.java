@@ -108,12 +108,15 @@ public record ShellLine(String text, List<Pipeline> pipelines, Map<HereDocument,
             if (operator.equals("|")) {
                 continue;
             }
-            if (!stages.isEmpty()) {
+            boolean endsCommand = !stages.isEmpty();
+            if (endsCommand) {
                 pipelines.add(new Pipeline(condition, stages, input));
                 stages.clear();
             }
             input = Optional.empty();
-            condition = condition(operator);
+            if (endsCommand || condition != Condition.NEXT_LINE) {
+                condition = condition(operator);
+            }
         }
         require(
                 !words.isEmpty() || lenient || SEPARATORS.contains(operator),

@@ -37,6 +37,11 @@ class BatchTest {
     }
 
     @Test
+    void semicolonOnTheNextLineDoesNotIgnoreAFailure() throws InterruptedException {
+        assertThat(session.run("nosuch\n; echo ran").out()).isEmpty();
+    }
+
+    @Test
     void replacesNothingWithoutVariables() throws InterruptedException {
         assertThat(batch("", "echo ${V} \"\\${V}\" $V ${A:-b}").out()).isEqualTo("${V} \\${V} $V ${A:-b}\n");
     }
