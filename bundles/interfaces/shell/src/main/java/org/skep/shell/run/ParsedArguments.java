@@ -13,14 +13,20 @@ record ParsedArguments(List<ShellWord> words, CommandModel model, ParseResult pa
 
     /** Returns the words without those of a task's command, which follows the first parameter. */
     List<ShellWord> ownWords() {
-        int parameters = parsed.matchedPositionalsSet().stream()
-                .mapToInt(parameter -> parameter.originalStringValues().size())
-                .sum();
+        int parameters = parameters().size();
         return startsProgram() && parameters > 0 ? words.subList(0, words.size() - parameters + 1) : words;
     }
 
     private boolean startsProgram() {
         return model.line().isStopAtPositional() && !(model.command() instanceof Builtin);
+    }
+
+    /** Returns the parameters of a command whose options come first. */
+    List<ShellWord> parameters() {
+        int count = parsed.matchedPositionalsSet().stream()
+                .mapToInt(parameter -> parameter.originalStringValues().size())
+                .sum();
+        return words.subList(words.size() - count, words.size());
     }
 
     Stream<ArgSpec> arguments() {

@@ -22,6 +22,7 @@ import org.skep.shell.builtin.Builtin;
 import org.skep.shell.builtin.Builtins;
 import org.skep.shell.builtin.EchoBuiltin;
 import org.skep.shell.builtin.Interpreter;
+import org.skep.shell.builtin.WatchBuiltin;
 import org.skep.shell.command.BundleCall;
 import org.skep.shell.command.CommandEntry;
 import org.skep.shell.command.CommandIndex;
@@ -230,7 +231,16 @@ public final class Shell implements Interpreter {
                     ArgumentParser.parse(model, match.get().arguments(words));
             ParsedArguments received = new ParsedArguments(stage, model, parsed);
             new ValueFlagCheck(received).run();
-            unreplaced.check(received);
+            if (lease.command() instanceof WatchBuiltin
+                    && received.parameters().size() > 1
+                    && stage.stream().anyMatch(word -> word.unreplaced().isPresent())) {
+                // "watch" quotes these words for the command that it runs.
+                prepare(received.parameters(), index, session, unreplaced)
+                        .release()
+                        .run();
+            } else {
+                unreplaced.check(received);
+            }
             Object command =
                     parsed.isUsageHelpRequested() ? new HelpText(model.usage(session.width())) : lease.command();
             return new PreparedStage(

@@ -42,6 +42,11 @@ class BatchTest {
     }
 
     @Test
+    void watchedCommandRefusesAnUnreplacedSecret() throws InterruptedException {
+        assertThat(session.run("watch -c 1 swarm join --token ${TOKEN}").err()).contains("would become a secret");
+    }
+
+    @Test
     void replacesNothingWithoutVariables() throws InterruptedException {
         assertThat(batch("", "echo ${V} \"\\${V}\" $V ${A:-b}").out()).isEqualTo("${V} \\${V} $V ${A:-b}\n");
     }
