@@ -160,7 +160,7 @@ class ValueParsersTest {
     void rejectsInvalidEnvironmentFiles() {
         assertThatThrownBy(() -> EnvFile.parse("f", "A=1\nB C=1".getBytes(), name -> Optional.empty()))
                 .isInstanceOf(SkepException.class)
-                .hasMessage("'f' is not an environment file: line 2: 'B C' has white space");
+                .hasMessage("'f' is not an environment file: line 2: the name has white space");
         assertThatThrownBy(() -> EnvFile.parse("f", "=1".getBytes(), name -> Optional.empty()))
                 .hasMessageContaining("line 1 has no variable name");
         assertThatThrownBy(() -> EnvFile.parse("f", new byte[] {(byte) 0xff, 0}, name -> Optional.empty()))

@@ -41,7 +41,7 @@ public final class EnvFile {
                 throw invalid(file, "line " + lineNumber + " has no variable name");
             }
             if (name.chars().anyMatch(c -> Character.isWhitespace(c) || Character.isISOControl(c))) {
-                throw invalid(file, "line " + lineNumber + ": '" + ValueException.shown(name) + "' has white space");
+                throw invalid(file, "line " + lineNumber + ": the name has white space");
             }
             if (equals >= 0) {
                 variables.add(line);
