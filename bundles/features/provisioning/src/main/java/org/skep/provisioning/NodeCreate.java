@@ -138,6 +138,8 @@ public final class NodeCreate implements ShellCommand, Validatable {
     /** The label is set last, so a host whose installation failed has no such node. */
     private Optional<Node> findNode(SshAddress address) {
         return control.nodes().list().stream()
+                // A failed attempt can leave a node that is not ready, so such a host is set up again.
+                .filter(node -> node.getStatus().getState() == NodeStatus.State.READY)
                 .filter(node -> address.toString()
                         .equals(node.getSpec().getAnnotations().getLabelsMap().get(NodeProvisioner.SSH_ADDRESS_LABEL)))
                 .findFirst();
@@ -146,7 +148,6 @@ public final class NodeCreate implements ShellCommand, Validatable {
     private void keep(Node node, SshAddress address, Session session) {
         Differences.NONE
                 .addIf("--manager", manager && node.getSpec().getDesiredRole() != NodeRole.NODE_ROLE_MANAGER)
-                .addIf("its state, which is down", node.getStatus().getState() == NodeStatus.State.DOWN)
                 .warn(session, "node " + address.host(), "omit --if-not-exists to repair the host");
         session.out().println(address.host() + " is node " + node.getId());
         session.out().flush();
