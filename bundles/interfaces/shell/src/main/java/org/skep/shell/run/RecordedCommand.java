@@ -3,6 +3,7 @@ package org.skep.shell.run;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.skep.api.command.RunsProgram;
 import org.skep.api.text.Secrecy;
@@ -14,6 +15,9 @@ import picocli.CommandLine.ParseResult;
 
 /** Builds the text of a command from the parser's result, with only the values that are declared as not secret. */
 record RecordedCommand(CommandModel model, ParseResult parsed) {
+
+    /** A name, a path, an address, a schedule or an image. */
+    private static final Pattern PLAIN_PARAMETER = Pattern.compile("@?[\\w .,:/*+\\[\\]-]*(@sha256:\\w+)?");
 
     String text() {
         // With --help, the parser ignores errors, so a value may belong to another argument.
@@ -33,7 +37,7 @@ record RecordedCommand(CommandModel model, ParseResult parsed) {
         }
         parameters.remove("--");
         if (!parameters.isEmpty()) {
-            words.add(ShellLine.quote(parameters.remove(0)));
+            words.add(Secrecy.withoutArguments(parameters.remove(0)));
             words.add(Secrecy.withoutArguments(String.join(" ", parameters)));
         }
         return String.join(" ", words).strip();
@@ -55,6 +59,13 @@ record RecordedCommand(CommandModel model, ParseResult parsed) {
     }
 
     private static String describe(ArgSpec argument, String value) {
-        return CommandModel.isRecorded(argument) || value.equals("-") ? ShellLine.quote(value) : Secrecy.STARS;
+        // A forgotten flag turns a variable, a URL or a token into a parameter.
+        String name = argument.paramLabel().contains("=") ? value.replaceFirst("=\\d+$", "") : value;
+        boolean plausible =
+                (argument.isOption() || PLAIN_PARAMETER.matcher(name).matches())
+                        && Secrecy.mask(value).equals(value);
+        return CommandModel.isRecorded(argument) && plausible || value.equals("-")
+                ? ShellLine.quote(value)
+                : Secrecy.STARS;
     }
 }

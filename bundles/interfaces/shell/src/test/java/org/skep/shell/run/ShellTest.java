@@ -518,6 +518,8 @@ class ShellTest {
                 "service create --secret a --name a img => service create --secret *** --name a ***",
                 "size hunter2 => size ***",
                 "size - => size -",
+                "task exec PW=hunter2 sh => task exec *** sh",
+                "node promote a PW=hunter2 db://u:hunter2@h SWMTKN-1-a => node promote a *** *** ***",
                 "echo hun;ter2 | size - => echo ***; *** | size *** # COMMAND_UNKNOWN",
                 "echo hunter2 | => echo *** # LINE_INVALID",
                 "node ls # hunter2 => node ls",
