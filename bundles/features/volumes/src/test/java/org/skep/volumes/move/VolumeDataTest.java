@@ -554,6 +554,28 @@ class VolumeDataTest {
     }
 
     @Test
+    void removalOfOneCopyKeepsTheVolumeForTheOtherCopy() throws InterruptedException {
+        swarm.searched().nodes.content.put("b", "other");
+        swarm.store.write(tx -> {
+            tx.update(swarm.task().toBuilder().clearSpec().clearStatus().build());
+            tx.delete(Kind.SERVICE, "s");
+            tx.update(swarm.volume().toBuilder()
+                    .addLocations(VolumeLocation.newBuilder().setNodeId("b"))
+                    .build());
+        });
+        RemoveVolumeRequest.Builder request =
+                RemoveVolumeRequest.newBuilder().setReference("data").setKeepUnlisted(true);
+        request.getListedBuilder().addNodeIds("a");
+
+        assertThat(swarm.volumes.remove(request.build()).getKeptOnList()).containsExactly("host-b");
+
+        assertThat(swarm.nodes.content).containsOnlyKeys("b");
+        assertThat(swarm.volume().getLocationsList())
+                .extracting(VolumeLocation::getNodeId)
+                .containsExactly("b");
+    }
+
+    @Test
     void removalKeepsDataThatThePromptDidNotList() throws InterruptedException {
         swarm.searched().nodes.content.put("b", "other");
         swarm.store.write(tx -> {

@@ -30,9 +30,9 @@ import org.skep.docker.json.VolumeTree;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Times;
 import org.skep.protocol.Volume;
-import org.skep.protocol.VolumeLocations;
 import org.skep.protocol.VolumeSpec;
 import org.skep.protocol.control.RemoveVolumeRequest;
+import org.skep.protocol.control.VolumeRemoval;
 
 /**
  * Handles {@code /volumes}. Services use swarm volumes, which exist on every node; standalone containers use the
@@ -42,7 +42,6 @@ import org.skep.protocol.control.RemoveVolumeRequest;
 public record VolumeEndpoints(
         Control control, ManagerCheck managerCheck, LocalEngineClient engine, ReadHandlers reads) {
 
-    private static final String DATA_ELSEWHERE = "VOLUME_UNCHANGED";
     private static final String VOLUME_IN_USE = "VOLUME_IN_USE";
 
     /** The name that the engine generates for an anonymous volume. */
@@ -210,13 +209,11 @@ public record VolumeEndpoints(
                         "volume " + call.name() + " is in use by a container on this node",
                         "remove the container first");
             }
+            boolean succeeds =
+                    call.flag("force") || engine.get(call.target().path()).isPresent();
             try {
-                RemovalRetry.remove(() -> removeIfOnlyHere(volume.get()));
+                RemovalRetry.remove(() -> removeOwnData(call.name(), succeeds));
             } catch (SkepException e) {
-                if (e.code().equals(DATA_ELSEWHERE)) {
-                    removeLocalCopy(call, e);
-                    return;
-                }
                 throw e.code().equals(ErrorCodes.IN_USE)
                         ? SkepException.state(VOLUME_IN_USE, e.getMessage(), e.hint())
                         : e;
@@ -233,37 +230,23 @@ public record VolumeEndpoints(
         call.respondEmpty(204);
     }
 
-    /** Docker clients expect to delete only this node's data. The leader also checks for data that is not recorded. */
-    private void removeIfOnlyHere(Volume volume) {
-        String self = managerCheck.swarm().membership().nodeId();
-        List<String> others = volume.getLocationsList().stream()
-                .filter(copy -> !copy.getNodeId().equals(self))
-                .map(VolumeLocations::nodeName)
-                .toList();
-        if (!others.isEmpty()) {
-            throw SkepException.state(DATA_ELSEWHERE, "the volume has data on " + String.join(", ", others), "");
-        }
-        RemoveVolumeRequest.Builder request = RemoveVolumeRequest.newBuilder().setReference(name(volume));
-        request.getListedBuilder().addNodeIds(self);
-        control.leader().call(leader -> leader.removeVolume(request.build()));
-    }
-
-    private void removeLocalCopy(ApiCall call, SkepException elsewhere) throws IOException {
-        if (usedByServices().contains(call.name())
-                || find(call.name()).filter(Volume::hasLock).isPresent()) {
-            throw SkepException.state(
-                    VOLUME_IN_USE,
-                    "volume " + call.name() + " is in use by a service, a move or a backup",
-                    "see \"skep volume inspect\"");
-        }
-        if (engine.get(call.target().path()).isEmpty()) {
+    /**
+     * Deletes only this node's data, as Docker clients expect. The volume stays while another node has data.
+     *
+     * @param succeeds whether to succeed even if only other nodes have data
+     */
+    private void removeOwnData(String name, boolean succeeds) {
+        RemoveVolumeRequest.Builder request =
+                RemoveVolumeRequest.newBuilder().setReference(name).setKeepUnlisted(true);
+        request.getListedBuilder().addNodeIds(managerCheck.swarm().membership().nodeId());
+        VolumeRemoval result = control.leader().call(leader -> leader.removeVolume(request.build()));
+        if (!succeeds && result.getKeptOnCount() > 0 && result.getDeletedOnCount() == 0) {
             throw SkepException.state(
                     ErrorCodes.NOT_FOUND,
-                    "no such volume on this node: " + call.name() + "; " + elsewhere.getMessage(),
+                    "volume " + name + " not found on this node: its data is on "
+                            + String.join(", ", result.getKeptOnList()),
                     "\"skep volume rm\" deletes the data on all nodes");
         }
-        engine.send("DELETE", call.target().path(), null);
-        call.respondEmpty(204);
     }
 
     /** The swarm waits for tasks that are stopping, and removes the containers of ended tasks with the volume. */
@@ -293,22 +276,13 @@ public record VolumeEndpoints(
         if (managerCheck.isManager()) {
             for (Volume volume : control.volumes().list()) {
                 Map<String, String> labels = volume.getSpec().getAnnotations().getLabelsMap();
-                try {
-                    if ((pruneNamed || labels.containsKey(Volumes.ANONYMOUS))
-                            && pruneFilter.test(
-                                    labels, Times.instant(volume.getMeta().getCreatedAt()))
-                            && RemovalRetry.removeUnused(() -> removeIfOnlyHere(volume))) {
-                        removed.add(name(volume));
-                    } else if (volume.getLocationsCount() > 0) {
-                        keptWithData.add(name(volume));
-                    }
-                } catch (SkepException e) {
-                    if (!e.code().equals(DATA_ELSEWHERE)) {
-                        throw e;
-                    }
-                    if (volume.hasLock()) {
-                        keptWithData.add(name(volume));
-                    }
+                if ((pruneNamed || labels.containsKey(Volumes.ANONYMOUS))
+                        && pruneFilter.test(
+                                labels, Times.instant(volume.getMeta().getCreatedAt()))
+                        && RemovalRetry.removeUnused(() -> removeOwnData(name(volume), /* succeeds= */ false))) {
+                    removed.add(name(volume));
+                } else if (volume.getLocationsCount() > 0) {
+                    keptWithData.add(name(volume));
                 }
             }
         }

@@ -66,7 +66,9 @@ class VolumeEndpointsTest {
 
         leader.on(ControlGrpc.getRemoveVolumeMethod(), request -> {
             removals.add(request);
-            return VolumeRemoval.getDefaultInstance();
+            return request.getReference().equals("remote")
+                    ? VolumeRemoval.newBuilder().addKeptOn("n2").build()
+                    : VolumeRemoval.getDefaultInstance();
         });
         new VolumeEndpoints(
                         new StubControl(leader) {
@@ -145,7 +147,7 @@ class VolumeEndpointsTest {
                 .doesNotContain("remote");
 
         assertThat(removals).isNotEmpty().allSatisfy(request -> {
-            assertThat(request.getReference()).isNotEqualTo("remote");
+            assertThat(request.getKeepUnlisted()).isTrue();
             assertThat(request.getListed().getNodeIdsList()).containsExactly("n1");
         });
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.control.server.InUseCheck;
 import org.skep.control.server.NodeFanOut;
@@ -40,10 +41,15 @@ record VolumeDataRemover(Volume volume, View view) {
                 .setDriver(volume.getSpec().getDriver().getName())
                 .putAllOptions(volume.getSpec().getDriver().getOptionsMap())
                 .build();
-        List<Node> nodes = view.nodes().all().stream()
+        List<Node> all = view.nodes().all().stream()
                 .sorted(Comparator.comparing(Names::of))
                 .toList();
-        Map<String, VolumeData> found = findData(broker, nodes);
+        Map<String, VolumeData> found = findData(broker, all);
+        List<String> listed = removal.getListed().getNodeIdsList();
+        List<String> keptOn = removal.getKeepUnlisted() ? otherHolders(listed, found) : List.of();
+        List<Node> nodes = all.stream()
+                .filter(node -> keptOn.isEmpty() || listed.contains(node.getId()))
+                .toList();
         Map<String, VolumeAnswer> responses = checkUnlisted(nodes, found, removal);
         nodes.stream()
                 .filter(node -> !responses.containsKey(node.getId()))
@@ -65,7 +71,7 @@ record VolumeDataRemover(Volume volume, View view) {
                         .map(this::taskName)
                         .sorted()
                         .toList());
-        VolumeRemoval.Builder result = VolumeRemoval.newBuilder();
+        VolumeRemoval.Builder result = VolumeRemoval.newBuilder().addAllKeptOn(keptOn);
         for (Node node : nodes) {
             String problem = responses.get(node.getId()).getProblem();
             VolumeData data = found.getOrDefault(node.getId(), VolumeData.getDefaultInstance());
@@ -77,6 +83,22 @@ record VolumeDataRemover(Volume volume, View view) {
             }
         }
         return result.build();
+    }
+
+    /** Returns the names of the unlisted nodes that report data, or that have recorded data and report nothing. */
+    private List<String> otherHolders(List<String> listed, Map<String, VolumeData> found) {
+        return Stream.concat(
+                        view.nodes().all().stream()
+                                .filter(node -> !listed.contains(node.getId())
+                                        && found.getOrDefault(node.getId(), VolumeData.getDefaultInstance())
+                                                .getHasContent())
+                                .map(Names::of),
+                        volume.getLocationsList().stream()
+                                .filter(copy ->
+                                        !listed.contains(copy.getNodeId()) && !found.containsKey(copy.getNodeId()))
+                                .map(VolumeLocations::nodeName))
+                .sorted()
+                .toList();
     }
 
     /** Returns the data that the nodes report, by node ID. */
@@ -105,7 +127,7 @@ record VolumeDataRemover(Volume volume, View view) {
         // A prompt lists no nodes for an untracked volume, and the local driver keeps no data of such a volume.
         boolean limited = VolumeLocations.isTracked(volume)
                 ? removal.hasListed()
-                : removal.getListed().getNodeIdsCount() > 0
+                : removal.getKeepUnlisted()
                         && !volume.getSpec().getDriver().getName().equals(VolumeLocations.LOCAL_DRIVER);
         if (!limited) {
             return skipped;

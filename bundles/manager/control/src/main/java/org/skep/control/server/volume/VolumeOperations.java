@@ -42,6 +42,7 @@ import org.skep.protocol.control.UpdateVolumeRequest;
 import org.skep.protocol.control.VolumeList;
 import org.skep.protocol.control.VolumeRemoval;
 import org.skep.protocol.volume.RelocatePolicy;
+import org.skep.protocol.volume.VolumeLocation;
 import org.skep.protocol.volume.VolumeQuery;
 import org.skep.protocol.volume.VolumeReport;
 import org.skep.rpc.ProposedId;
@@ -204,10 +205,29 @@ public final class VolumeOperations implements ControlMethods {
         store.update(tx -> {
             tx.volumes().get(volume.getId()).ifPresent(VolumeLease::requireIdle);
             checkUnused(tx, volume);
-            tx.volumes().get(volume.getId()).ifPresent(present -> tx.delete(Kind.VOLUME, present.getId()));
+            tx.volumes().get(volume.getId()).ifPresent(present -> {
+                if (result.getKeptOnCount() == 0) {
+                    tx.delete(Kind.VOLUME, present.getId());
+                } else if (result.getLeftCount() == 0) {
+                    forgetCopies(tx, present, request.getListed().getNodeIdsList());
+                }
+            });
             return null;
         });
         return result;
+    }
+
+    /** Keeps the record of the last current copy, so that no task starts on outdated data without a command. */
+    private static void forgetCopies(Transaction tx, Volume volume, List<String> nodeIds) {
+        Volume rest = volume.toBuilder()
+                .clearLocations()
+                .addAllLocations(volume.getLocationsList().stream()
+                        .filter(copy -> !nodeIds.contains(copy.getNodeId()))
+                        .toList())
+                .build();
+        if (!VolumeLocations.inState(rest, VolumeLocation.State.CURRENT).isEmpty()) {
+            tx.update(rest);
+        }
     }
 
     /**
