@@ -3,16 +3,17 @@ package org.skep.shell.ssh;
 import java.net.InetAddress;
 import java.security.PublicKey;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
+import org.skep.api.SkepException;
 import org.skep.shell.users.KeyOptions;
 
-/** The key or certificate of a login. MINA checks a certificate's signature, type, validity and source addresses. */
+/** The key or certificate of a login. MINA checks a certificate's signature, type and validity. */
 record OfferedKey(String user, PublicKey key, InetAddress client) {
 
-    private static final Set<String> CRITICAL_OPTIONS = Set.of("source-address");
+    private static final String SOURCE_ADDRESS = "source-address";
 
     /** For a certificate, returns the fingerprint of the authority. */
     String fingerprint() {
@@ -37,8 +38,16 @@ record OfferedKey(String user, PublicKey key, InetAddress client) {
         if (Collections.disjoint(certificate.getPrincipals(), options.principals(user))) {
             return Optional.of("the certificate needs one of the principals " + options.principals(user));
         }
+        String sources = certificate.getCriticalOptionsMap().getOrDefault(SOURCE_ADDRESS, "*");
+        try {
+            if (!new KeyOptions(Map.of("from", sources)).allows(client)) {
+                return Optional.of("the option 'source-address' excludes the address");
+            }
+        } catch (SkepException e) {
+            return Optional.of("the option 'source-address' is invalid");
+        }
         return certificate.getCriticalOptionsMap().keySet().stream()
-                .filter(name -> !CRITICAL_OPTIONS.contains(name))
+                .filter(name -> !SOURCE_ADDRESS.equals(name))
                 .findFirst()
                 .map(name -> "the option '" + name + "' is not supported; issue a certificate without that option");
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.sshd.common.cipher.BuiltinCiphers;
 import org.apache.sshd.common.compression.BuiltinCompressions;
+import org.apache.sshd.common.config.keys.OpenSshCertificate;
 import org.apache.sshd.common.file.nonefs.NoneFileSystemFactory;
 import org.apache.sshd.common.forward.DefaultForwarderFactory;
 import org.apache.sshd.common.global.KeepAliveHandler;
@@ -21,9 +22,11 @@ import org.apache.sshd.common.signature.BuiltinSignatures;
 import org.apache.sshd.core.CoreModuleProperties;
 import org.apache.sshd.server.ServerBuilder;
 import org.apache.sshd.server.SshServer;
+import org.apache.sshd.server.auth.pubkey.UserAuthPublicKey;
 import org.apache.sshd.server.auth.pubkey.UserAuthPublicKeyFactory;
 import org.apache.sshd.server.forward.RejectAllForwardingFilter;
 import org.apache.sshd.server.global.NoMoreSessionsHandler;
+import org.apache.sshd.server.session.ServerSession;
 import org.skep.shell.keys.JdkEd25519;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +68,7 @@ final class SshServerFactory {
         server.setHost(address.getHostString());
         server.setPort(address.getPort());
         configureAlgorithms(server);
-        server.setUserAuthFactories(List.of(UserAuthPublicKeyFactory.INSTANCE));
+        server.setUserAuthFactories(List.of(new KeyLoginFactory()));
         server.setChannelFactories(List.of(new ExitStatusChannelFactory()));
         server.setGlobalRequestHandlers(List.of(KeepAliveHandler.INSTANCE, NoMoreSessionsHandler.INSTANCE));
         server.setUnknownChannelReferenceHandler(DefaultUnknownChannelReferenceHandler.INSTANCE);
@@ -126,6 +129,18 @@ final class SshServerFactory {
         server.setMacFactories(List.of(
                 BuiltinMacs.hmacsha256etm, BuiltinMacs.hmacsha512etm, BuiltinMacs.hmacsha256, BuiltinMacs.hmacsha512));
         server.setCompressionFactories(List.of(BuiltinCompressions.none));
+    }
+
+    private static final class KeyLoginFactory extends UserAuthPublicKeyFactory {
+        @Override
+        public UserAuthPublicKey createUserAuth(ServerSession session) {
+            return new UserAuthPublicKey() {
+                @Override
+                protected void verifyCriticalOptions(ServerSession login, OpenSshCertificate certificate) {
+                    // OfferedKey checks these options, because MINA refuses a source address without a prefix length.
+                }
+            };
+        }
     }
 
     /** Rejects connections above the limit, before authentication. */

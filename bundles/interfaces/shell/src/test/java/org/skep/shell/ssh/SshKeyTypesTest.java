@@ -86,7 +86,11 @@ class SshKeyTypesTest extends SshServerSetup {
     }
 
     @ParameterizedTest
-    @CsvSource({"source-address, 127.0.0.0/8, true", "source-address, 10.0.0.0/8, false", "force-command, whoami, false"
+    @CsvSource({
+        "source-address, 127.0.0.0/8, true",
+        "source-address, 127.0.0.1, true",
+        "source-address, 10.0.0.0/8, false",
+        "force-command, whoami, false"
     })
     void appliesOrRefusesCriticalOptions(String name, String value, boolean accepted) throws Exception {
         register("cert-authority", authority.getPublic());
