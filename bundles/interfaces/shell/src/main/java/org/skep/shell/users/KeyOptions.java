@@ -2,6 +2,7 @@ package org.skep.shell.users;
 
 import java.net.InetAddress;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,9 +30,19 @@ public record KeyOptions(Map<String, String> values) {
     }
 
     static KeyOptions parse(String text) {
+        List<String> names = List.of(text.toLowerCase(Locale.ROOT)
+                .replaceAll("=(\"[^\"]*\"|[^,]*)", "")
+                .split(","));
+        if (Set.copyOf(names).size() < names.size()) {
+            throw new IllegalArgumentException("an option is repeated");
+        }
         Map<String, String> values = new HashMap<>();
         AuthorizedKeyEntry.parseLoginOptions(text)
                 .forEach((name, value) -> values.put(name.toLowerCase(Locale.ROOT), value));
+        // As in OpenSSH, the later option applies.
+        if (names.indexOf("pty") < names.indexOf("restrict")) {
+            values.remove("pty");
+        }
         return new KeyOptions(values);
     }
 
@@ -83,6 +94,7 @@ public record KeyOptions(Map<String, String> values) {
     @Override
     public String toString() {
         return values.keySet().stream()
+                .sorted(Comparator.comparing(name -> !name.equals("restrict")))
                 .map(name -> LISTS.contains(name) ? name + "=\"" + values.get(name) + "\"" : name)
                 .collect(Collectors.joining(","));
     }

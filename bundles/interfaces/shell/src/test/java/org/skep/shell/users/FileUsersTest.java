@@ -44,6 +44,16 @@ class FileUsersTest {
         return generator.generateKeyPair();
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"restrict | false", "restrict,pty | true", "pty,restrict | false", "no-pty | false"})
+    void storesWhetherAKeyPermitsATerminal(String options, boolean permitted) {
+        UserKey stored = UserKey.of(UserKey.parse(options + " " + line).stored());
+
+        assertThat(stored.options().allowsTerminal()).isEqualTo(permitted);
+    }
+
     @Test
     void filesMayBeEditedByHand() throws Exception {
         users.add("anna", Role.OPERATOR);
@@ -153,7 +163,7 @@ class FileUsersTest {
                 "from=\"*.example.com\" => does not look up host names",
                 "from=\"10.1\" => is not an IP address",
                 "principals=\"ops\" => add cert-authority",
-                "no-pty,no-pty => options are invalid",
+                "from=10.0.0.1,from=* => is repeated",
                 "restrict from=\"10.0.0.1\" => not a public key"
             })
     void rejectsOptionsThatWouldNotApply(String options, String message) {
