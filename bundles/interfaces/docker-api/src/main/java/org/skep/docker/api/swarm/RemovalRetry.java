@@ -57,7 +57,9 @@ final class RemovalRetry {
             removal.run();
             return true;
         } catch (SkepException e) {
-            if (PRUNE_IGNORED_ERRORS.contains(e.code()) || ErrorResponse.of(e).status() == CONFLICT) {
+            if (PRUNE_IGNORED_ERRORS.contains(e.code())
+                    || ErrorResponse.isNotFound(e)
+                    || ErrorResponse.of(e).status() == CONFLICT) {
                 return false;
             }
             throw e;
