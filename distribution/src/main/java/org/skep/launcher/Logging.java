@@ -30,7 +30,11 @@ final class Logging {
      * names its loggers after the runtime class, which may be a Skep subclass.
      */
     private static final List<String> VERBOSE_LOGGERS = List.of(
-            "org.apache.sshd", "org.skep.shell.ssh.ExitStatusChannelFactory", "com.github.dockerjava", "org.apache.hc");
+            "org.apache.sshd",
+            "org.skep.shell.ssh.ExitStatusChannelFactory",
+            "org.skep.shell.ssh.SshServerFactory",
+            "com.github.dockerjava",
+            "org.apache.hc");
 
     /** Libraries that log a stack trace whenever a client sends invalid data. Skep logs the relevant cases itself. */
     private static final List<String> CLIENT_ERROR_LOGGERS = List.of("io.grpc");
