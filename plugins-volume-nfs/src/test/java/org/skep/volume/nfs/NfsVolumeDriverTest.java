@@ -46,6 +46,15 @@ class NfsVolumeDriverTest extends VolumeDriverContract {
     }
 
     @Test
+    void sharesAMountWhoseSourceTheKernelSpellsDifferently() throws Exception {
+        Path path = driver.mount(volume("data"), "task1");
+        mounter.table.put(path, "10.0.0.1:/real");
+
+        assertThat(restarted().mount(volume("data"), "task2")).isEqualTo(path);
+        assertThat(mounter.mounts).hasSize(1);
+    }
+
+    @Test
     void mountsOnceAndUnmountsAfterLastTask() throws Exception {
         driver.mount(volume("data"), "task1");
         driver.mount(volume("data"), "task2");

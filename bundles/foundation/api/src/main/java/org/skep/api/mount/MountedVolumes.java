@@ -45,7 +45,9 @@ public final class MountedVolumes {
         try {
             Files.createDirectories(taskMarkerDirectory(volume));
             Optional<String> currentSource = mounter.mounted(directory);
-            if (currentSource.isPresent() && !origin.same().test(currentSource.get())) {
+            if (currentSource.isPresent()
+                    && !origin.same().test(currentSource.get())
+                    && !wasRequested(volume, origin)) {
                 unmountOldSource(volume, currentSource.get(), taskId);
                 currentSource = Optional.empty();
             }
@@ -53,6 +55,7 @@ public final class MountedVolumes {
                 // Create the mount point only when nothing is mounted, because accessing a mount of an unreachable
                 // server would hang.
                 Files.createDirectories(directory);
+                Files.writeString(sourceFile(volume), origin.source());
                 mounter.mount(origin, directory);
             }
             // Register the task last, so that a volume that failed to mount has no users.
@@ -117,6 +120,7 @@ public final class MountedVolumes {
             // Never delete recursively: if the volume were still mounted, that would delete files on the server.
             Files.deleteIfExists(mountPoint(volume));
             Files.deleteIfExists(taskMarkerDirectory(volume));
+            Files.deleteIfExists(sourceFile(volume));
             Files.deleteIfExists(volumeDirectory(volume));
         } catch (DirectoryNotEmptyException e) {
             LOG.warn("cannot delete {}: nothing is mounted there, but it is not empty", e.getFile());
@@ -127,6 +131,16 @@ public final class MountedVolumes {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** The mount table can have the server name of another mount, and a path without symbolic links. */
+    private boolean wasRequested(String volume, Origin origin) throws IOException {
+        return Files.exists(sourceFile(volume))
+                && Files.readString(sourceFile(volume)).equals(origin.source());
+    }
+
+    private Path sourceFile(String volume) {
+        return volumeDirectory(volume).resolve("source");
     }
 
     private boolean isInUse(String volume) throws IOException {
