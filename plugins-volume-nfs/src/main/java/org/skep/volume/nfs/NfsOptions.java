@@ -29,11 +29,11 @@ record NfsOptions(String server, String path, List<String> mountOptions) {
     private static final Set<String> KNOWN_KEYS = Set.of(SERVER, PATH, VERSION, OPTIONS);
     private static final Set<String> VERSIONS = Set.of("3", "4", "4.0", "4.1", "4.2");
 
-    private static final Pattern HOST_NAME = Pattern.compile("(?=.{1,253}$)[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?"
-            + "(\\.[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?)*");
+    private static final Pattern HOST_NAME =
+            Pattern.compile("(?=.{1,254}$)\\w([\\w-]{0,61}\\w)?(\\.\\w([\\w-]{0,61}\\w)?)*\\.?");
     private static final Pattern DIGITS_AND_DOTS = Pattern.compile("[0-9.]+");
     private static final Pattern IPV4 = Pattern.compile("((25[0-5]|2[0-4]\\d|1?\\d?\\d)(\\.(?!$)|$)){4}");
-    private static final Pattern MOUNT_OPTION = Pattern.compile("[a-z_]+(=[A-Za-z0-9_.:/-]+)?");
+    private static final Pattern MOUNT_OPTION = Pattern.compile("[a-z_][a-z0-9_.]*(=[A-Za-z0-9_.:/-]+)?");
     private static final Pattern VERSION_OPTION = Pattern.compile("(nfs)?vers(=.*)?|v[34](\\.\\d)?");
 
     /** @throws SkepException if an option is missing or invalid */
@@ -131,7 +131,7 @@ record NfsOptions(String server, String path, List<String> mountOptions) {
         }
         String extra = options.getOrDefault(OPTIONS, "");
         if (!extra.isEmpty()) {
-            for (String option : extra.split(",", -1)) {
+            for (String option : extra.replaceFirst("^,+", "").split(",+")) {
                 if (!MOUNT_OPTION.matcher(option).matches()) {
                     throw invalid(OPTIONS, extra, "comma-separated options of mount.nfs, such as soft,timeo=50");
                 }

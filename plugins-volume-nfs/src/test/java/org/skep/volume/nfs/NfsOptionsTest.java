@@ -21,7 +21,8 @@ class NfsOptionsTest {
         "nas.example.test,  nas.example.test:/export",
         "10.0.0.1,          10.0.0.1:/export",
         "2001:db8::1,       [2001:db8::1]:/export",
-        "n-1.2x,            n-1.2x:/export",
+        "n-1.2x, n-1.2x:/export",
+        "my_nas., my_nas.:/export",
     })
     void acceptsHosts(String server, String source) {
         assertThat(NfsOptions.of(with("server", server)).source()).isEqualTo(source);
@@ -44,8 +45,7 @@ class NfsOptionsTest {
                 "a..b",
                 "nas:",
                 "$(id)",
-                "nás",
-                "a_b"
+                "nás"
             })
     void rejectsInvalidHost(String server) {
         assertThatThrownBy(() -> NfsOptions.of(with("server", server)))
@@ -85,6 +85,12 @@ class NfsOptionsTest {
     }
 
     @Test
+    void acceptsTheOptionsThatTheKernelAccepts() {
+        assertThat(NfsOptions.of(with("options", ",v4.1,,soft,")).mountOptions())
+                .startsWith("v4.1", "soft");
+    }
+
+    @Test
     void rejectsUnknownOption() {
         assertThatThrownBy(() -> NfsOptions.of(with("sever", "nas")))
                 .isInstanceOf(SkepException.class)
@@ -103,15 +109,7 @@ class NfsOptionsTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {
-                "version | 5",
-                "version | four",
-                "options | soft,,hard",
-                "options | a b",
-                "options | x=$(id)",
-                "options | -o",
-                "options | soft,"
-            })
+            value = {"version | 5", "version | four", "options | a b", "options | x=$(id)", "options | -o"})
     void rejectsInvalidMountOptions(String key, String value) {
         assertThatThrownBy(() -> NfsOptions.of(with(key, value)))
                 .isInstanceOf(SkepException.class)
