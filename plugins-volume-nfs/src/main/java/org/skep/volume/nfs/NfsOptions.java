@@ -19,14 +19,16 @@ import org.skep.api.mount.Origin;
  * @param server a host name or an IP address
  * @param path the path that the server exports
  * @param mountOptions the values for {@code mount -o}
+ * @param direct whether to use a {@link KernelMounter}
  */
-record NfsOptions(String server, String path, List<String> mountOptions) {
+record NfsOptions(String server, String path, List<String> mountOptions, boolean direct) {
 
     private static final String SERVER = "server";
     private static final String PATH = "path";
     private static final String VERSION = "version";
     private static final String OPTIONS = "options";
-    private static final Set<String> KNOWN_KEYS = Set.of(SERVER, PATH, VERSION, OPTIONS);
+    private static final String DIRECT = "direct";
+    private static final Set<String> KNOWN_KEYS = Set.of(SERVER, PATH, VERSION, OPTIONS, DIRECT);
     private static final Set<String> VERSIONS = Set.of("3", "4", "4.0", "4.1", "4.2");
 
     private static final Pattern HOST_NAME =
@@ -43,10 +45,18 @@ record NfsOptions(String server, String path, List<String> mountOptions) {
                 throw SkepException.user(
                         "VOLUME_OPTION_UNKNOWN",
                         "volume driver nfs has no option '" + key + "'",
-                        "it takes server, path, version and options");
+                        "it takes server, path, version, options and direct");
             }
         }
-        return new NfsOptions(server(required(options, SERVER)), path(required(options, PATH)), mountOptions(options));
+        String direct = options.getOrDefault(DIRECT, "false");
+        if (!direct.matches("true|false")) {
+            throw invalid(DIRECT, direct, "true or false");
+        }
+        return new NfsOptions(
+                server(required(options, SERVER)),
+                path(required(options, PATH)),
+                mountOptions(options),
+                direct.equals("true"));
     }
 
     /** Returns the file system type, source and options to mount. */

@@ -1,6 +1,8 @@
 package org.skep.volume.nfs;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -16,6 +18,10 @@ import org.skep.api.volume.VolumeDriver;
 @Component(property = "skep.driver=nfs")
 public final class NfsVolumeDriver implements VolumeDriver {
 
+    private final Mounter direct = new SystemMounter(
+            List.of("mount", "-i"), List.of("umount"), Path.of("/proc/self/mountinfo"), Duration.ofMinutes(1));
+    private final Path root;
+    private final Mounter mounter;
     private final MountedVolumes volumes;
 
     @Activate
@@ -24,6 +30,8 @@ public final class NfsVolumeDriver implements VolumeDriver {
     }
 
     NfsVolumeDriver(Path root, Mounter mounter) {
+        this.root = root;
+        this.mounter = mounter;
         volumes = new MountedVolumes(root, mounter);
     }
 
@@ -34,7 +42,9 @@ public final class NfsVolumeDriver implements VolumeDriver {
 
     @Override
     public Path mount(VolumeDescription volume, String taskId) throws InterruptedException {
-        return volumes.mount(volume.name(), NfsOptions.of(volume.options()).origin(), taskId);
+        NfsOptions options = NfsOptions.of(volume.options());
+        Mounter selected = options.direct() ? new KernelMounter(direct, mounter, options.server()) : mounter;
+        return new MountedVolumes(root, selected).mount(volume.name(), options.origin(), taskId);
     }
 
     @Override

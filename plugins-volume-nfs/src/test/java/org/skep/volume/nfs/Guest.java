@@ -26,6 +26,7 @@ final class Guest {
         Guest guest = new Guest();
         guest.readsAndWrites();
         guest.survivesARestart();
+        guest.mountsAsDockerDoes();
         guest.reportsWrongPath();
         guest.reportsUnreachableServer();
         guest.unmountsAfterServerDies();
@@ -61,6 +62,36 @@ final class Guest {
             assertThat(mounts()).doesNotContain(path.toString());
             assertThat(held.read()).isEqualTo('h');
         }
+    }
+
+    private void mountsAsDockerDoes() throws Exception {
+        NfsVolumeDriver withoutHelper = new NfsVolumeDriver(
+                ROOT,
+                new SystemMounter(
+                        List.of("false"), List.of("umount"), Path.of("/proc/self/mountinfo"), Duration.ofMinutes(1)));
+        List<VolumeDescription> volumes = List.of(
+                direct("named", "my_nas", "/export", "nfsvers=4"),
+                direct("numbered", SERVER, "/export/sub", "v4,"),
+                direct("linked", SERVER, "/export/link", "nfsvers=4"));
+        for (VolumeDescription volume : volumes) {
+            Path path = withoutHelper.mount(volume, "task1");
+            assertThat(withoutHelper.mount(volume, "task2")).isEqualTo(path);
+            assertThat(mounts()).containsPattern(path + " nfs4 \\S*vers=4.0");
+        }
+        for (VolumeDescription volume : volumes) {
+            withoutHelper.unmount(volume, "task1");
+            withoutHelper.unmount(volume, "task2");
+        }
+
+        // The server lacks the kernel's default version 3.
+        VolumeDescription negotiated = direct("negotiated", SERVER, "/export", "");
+        assertThat(driver.mount(negotiated, "task1").resolve("from-server")).hasContent("hello guest");
+        driver.unmount(negotiated, "task1");
+    }
+
+    private static VolumeDescription direct(String name, String server, String path, String options) {
+        return new VolumeDescription(
+                name, Map.of("server", server, "path", path, "options", options, "direct", "true"));
     }
 
     private void reportsWrongPath() {

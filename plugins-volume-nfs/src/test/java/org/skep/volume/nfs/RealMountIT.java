@@ -28,12 +28,17 @@ class RealMountIT {
     void mountsUsesAndUnmounts() throws Exception {
         Path export = Files.createDirectories(scratch.resolve("export"));
         Files.writeString(export.resolve("from-server"), "hello guest");
+        Files.createSymbolicLink(
+                export.resolve("link"),
+                Files.createDirectory(export.resolve("sub")).getFileName());
+        Path hosts = Files.writeString(scratch.resolve("hosts"), "10.98.7.1 my_nas\n");
         Path output = scratch.resolve("output");
         Process guest = new ProcessBuilder(
                         "src/test/guest/run",
                         scratch.toString(),
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx128m",
+                        "-Djdk.net.hosts.file=" + hosts,
                         "-XX:+UseSerialGC",
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -138,7 +138,7 @@ class MountOptionsTest {
         VolumeDescription volume = volume("type=nfs", "o=" + o, "device=" + device);
         driver.validate(volume.options());
         assertThat(driver.mount(volume, "task1")).isEqualTo(Path.of("/nfs/data"));
-        Map<String, String> expected = new HashMap<>(Map.of("server", server, "path", "/export"));
+        Map<String, String> expected = new HashMap<>(Map.of("server", server, "path", "/export", "direct", "true"));
         if (!options.isEmpty()) {
             expected.put("options", options);
         }
