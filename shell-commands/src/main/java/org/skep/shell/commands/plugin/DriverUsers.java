@@ -35,6 +35,17 @@ public record DriverUsers(Control control) {
                         .toList());
     }
 
+    List<String> services(Drivers drivers) {
+        List<Volume> volumes = control.volumes().list();
+        List<Network> networks = control.networks().list();
+        return control.services().list().stream()
+                .filter(service -> volumeDrivers(service, volumes).anyMatch(drivers.volume()::contains)
+                        || networkDrivers(service, networks).anyMatch(drivers.network()::contains))
+                .map(Names::of)
+                .sorted()
+                .toList();
+    }
+
     /** Returns one sentence for each driver that services use. */
     public List<String> describe(Drivers drivers) {
         if (drivers.volume().isEmpty() && drivers.network().isEmpty()) {

@@ -12,6 +12,7 @@ import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.node.SwarmBundles;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
@@ -42,10 +43,12 @@ public final class PluginInspect implements ShellCommand {
     private FormatOption format = new FormatOption();
 
     private final Control control;
+    private final SwarmBundles bundles;
 
     @Activate
-    public PluginInspect(@Reference Control control) {
+    public PluginInspect(@Reference Control control, @Reference SwarmBundles bundles) {
         this.control = control;
+        this.bundles = bundles;
     }
 
     @Override
@@ -64,6 +67,15 @@ public final class PluginInspect implements ShellCommand {
         tree.put("Size", plugin.getFile().getSize());
         tree.put("CreatedAt", Times.instant(plugin.getCreatedAt()).toString());
         tree.put("UpdatedAt", Times.instant(plugin.getUpdatedAt()).toString());
+        SwarmBundles.Drivers drivers =
+                DriverUsers.reported(plugin, control.nodes().list());
+        PluginDependencies dependencies =
+                new PluginDependencies(control.plugins().list(), bundles);
+        tree.put("VolumeDrivers", drivers.volume());
+        tree.put("NetworkDrivers", drivers.network());
+        tree.put("Requires", dependencies.requires(plugin));
+        tree.put("RequiredBy", dependencies.requiredBy(plugin));
+        tree.put("Services", new DriverUsers(control).services(drivers));
         if (plugin.hasPrevious()) {
             tree.put("PreviousVersion", plugin.getPrevious().getVersion());
         }

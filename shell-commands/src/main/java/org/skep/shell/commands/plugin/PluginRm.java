@@ -13,6 +13,7 @@ import org.skep.api.command.IfExistsOption;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.node.SwarmBundles;
 import org.skep.control.Control;
 import org.skep.control.LeaderStub;
 import org.skep.control.access.Needs;
@@ -50,10 +51,12 @@ public final class PluginRm implements ShellCommand {
     private IfExistsOption ifExists = new IfExistsOption();
 
     private final Control control;
+    private final SwarmBundles bundles;
 
     @Activate
-    public PluginRm(@Reference Control control) {
+    public PluginRm(@Reference Control control, @Reference SwarmBundles bundles) {
         this.control = control;
+        this.bundles = bundles;
     }
 
     @Override
@@ -61,8 +64,10 @@ public final class PluginRm implements ShellCommand {
         List<Node> nodes = control.nodes().list();
         ObjectLookup<SwarmPlugin> lookup = new ObjectLookup<>(control.plugins()::get, SwarmPlugin::getName);
         List<String> selected = ifExists.select(references, reference -> lookup.exists(reference, session));
-        List<String> warnings = selected.stream()
-                .flatMap(reference -> find(reference).stream())
+        List<SwarmPlugin> removed =
+                selected.stream().flatMap(reference -> find(reference).stream()).toList();
+        requireNoDependents(removed);
+        List<String> warnings = removed.stream()
                 .flatMap(plugin -> new DriverUsers(control).describe(DriverUsers.reported(plugin, nodes)).stream())
                 .toList();
         if (force || !session.atPrompt()) {
@@ -74,6 +79,22 @@ public final class PluginRm implements ShellCommand {
             control.leader().call(leader -> leader.removePlugin(LeaderStub.reference(reference)));
             return Outcome.text(reference);
         });
+    }
+
+    private void requireNoDependents(List<SwarmPlugin> removed) {
+        List<SwarmPlugin> remaining = control.plugins().list().stream()
+                .filter(plugin -> removed.stream().map(SwarmPlugin::getId).noneMatch(plugin.getId()::equals))
+                .toList();
+        for (SwarmPlugin plugin : removed) {
+            List<String> dependents = new PluginDependencies(remaining, bundles).requiredBy(plugin);
+            if (!dependents.isEmpty()) {
+                throw SkepException.state(
+                        "BUNDLE_NEEDED",
+                        "cannot remove plugin " + plugin.getName() + ": it is needed by "
+                                + String.join(", ", dependents),
+                        "remove the plugins together");
+            }
+        }
     }
 
     /** The removal reports an invalid reference. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.ShellCommand;
@@ -43,6 +44,21 @@ class PluginCommandsTest {
     }
 
     @Test
+    void removesALibraryOnlyWithItsDependents() {
+        session.file("lib.jar", "lib 1.0.0");
+        run(new PluginInstall(control, control.plugins), "lib.jar");
+        run(new PluginInstall(control, control.plugins), "--name", "scratch", "scratch.jar");
+        control.plugins.dependents.put("lib", Set.of("org.example.scratch"));
+
+        assertThat(run(new PluginInspect(control, control.plugins), "lib", "scratch"))
+                .contains("RequiredBy=[scratch]", "Requires=[lib]");
+        assertThatThrownBy(() -> run(new PluginRm(control, control.plugins), "lib"))
+                .hasMessageContaining("needed by scratch");
+        run(new PluginRm(control, control.plugins), "lib", "scratch");
+        assertThat(control.plugins().list()).isEmpty();
+    }
+
+    @Test
     void installsListsUpdatesAndRemoves() {
         assertThat(run(new PluginInstall(control, control.plugins), "--name", "scratch", "scratch.jar"))
                 .isEqualTo("scratch 1.0.0 runs on 1 of 2 nodes");
@@ -53,11 +69,11 @@ class PluginCommandsTest {
                 NODE   CURRENT STATE  ERROR
                 host1  Running
                 host2  Down           the node is down""");
-        assertThat(run(new PluginInspect(control), "scratch"))
+        assertThat(run(new PluginInspect(control, control.plugins), "scratch"))
                 .contains("Bundle=org.example.scratch", "CreatedAt=2026-11-20T11:59:00Z", "Hostname=host2");
         assertThat(run(new PluginUpdate(control, control.plugins), "-d", "scratch", "next.jar"))
                 .isEqualTo("scratch 2.0.0 is being installed on 2 nodes");
-        assertThat(run(new PluginRm(control), "scratch")).isEqualTo("scratch");
+        assertThat(run(new PluginRm(control, control.plugins), "scratch")).isEqualTo("scratch");
         assertThat(control.plugins().list()).isEmpty();
     }
 
@@ -68,7 +84,7 @@ class PluginCommandsTest {
         assertThat(run(new PluginInstall(control, control.plugins), "--if-not-exists", "--name", "scratch", "next.jar"))
                 .isEqualTo("scratch 1.0.0 is already installed, and runs on 1 of 2 nodes");
         assertThat(session.stderr()).contains("differs in: the version, the file");
-        assertThat(run(new PluginRm(control), "--if-exists", "other", "scratch"))
+        assertThat(run(new PluginRm(control, control.plugins), "--if-exists", "other", "scratch"))
                 .isEqualTo("scratch");
     }
 
@@ -171,7 +187,8 @@ class PluginCommandsTest {
         control.services.addAll(List.of(web.build(), Fakes.service("other", 1)));
         session.screen(80, 24).typing("n");
 
-        assertThatThrownBy(() -> run(new PluginRm(control), "scratch")).hasMessageContaining("not confirmed");
+        assertThatThrownBy(() -> run(new PluginRm(control, control.plugins), "scratch"))
+                .hasMessageContaining("not confirmed");
 
         assertThat(session.stderr()).contains("Network driver vlan is used by service web. ");
         assertThat(control.plugins().list()).hasSize(1);

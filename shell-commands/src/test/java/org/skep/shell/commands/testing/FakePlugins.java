@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
 import org.skep.control.testing.FakeLeader;
@@ -29,6 +30,8 @@ public final class FakePlugins implements SwarmBundles {
 
     /** The status of plug-ins by symbolic name; an entry need not be installed. */
     public final Map<String, ExtensionStatus> statuses = new HashMap<>();
+
+    public final Map<String, Set<String>> dependents = new HashMap<>();
 
     public final List<SetPluginSettingsRequest> settingsRequests = new ArrayList<>();
 
@@ -88,6 +91,11 @@ public final class FakePlugins implements SwarmBundles {
                             .setProblem(problem));
             return changed.build();
         });
+    }
+
+    @Override
+    public Set<String> dependents(String name) {
+        return dependents.getOrDefault(name, Set.of());
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.skep.api.node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -50,6 +51,11 @@ public interface SwarmBundles {
      * @throws org.skep.api.SkepException if other bundles depend on it
      */
     void remove(String name) throws InterruptedException;
+
+    /** Returns the symbolic names of the bundles on this node that cannot be resolved without this bundle. */
+    default Set<String> dependents(String name) {
+        return Set.of();
+    }
 
     /** The description in a jar's manifest. */
     record Description(String name, String version, String summary) {}

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.wiring.BundleCapability;
@@ -58,20 +60,20 @@ final class BundleDependents {
 
     /** Describes each requirement of other bundles that would be unsatisfied if the bundle were replaced or removed. */
     Set<String> findBrokenRequirements(Bundle bundle, Optional<BundleRevision> replacement) {
-        Set<String> broken = new TreeSet<>();
-        BundleWiring current = bundle.adapt(BundleWiring.class);
-        if (current == null) {
-            return broken;
-        }
-        for (BundleWire wire : current.getProvidedWires(null)) {
-            Bundle consumer = wire.getRequirer().getBundle();
-            if (!consumer.equals(bundle)
-                    && BundleRequirements.isMandatory(wire.getRequirement())
-                    && !isStillProvided(wire, bundle, replacement)) {
-                broken.add(consumer.getSymbolicName() + " needs " + BundleRequirements.describe(wire.getRequirement()));
-            }
-        }
-        return broken;
+        return findBrokenWires(bundle, replacement)
+                .map(wire -> wire.getRequirer().getSymbolicName() + " needs "
+                        + BundleRequirements.describe(wire.getRequirement()))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    Stream<BundleWire> findBrokenWires(Bundle bundle, Optional<BundleRevision> replacement) {
+        return Optional.ofNullable(bundle.adapt(BundleWiring.class))
+                .map(current -> current.getProvidedWires(null))
+                .orElse(List.of())
+                .stream()
+                .filter(wire -> !wire.getRequirer().getBundle().equals(bundle)
+                        && BundleRequirements.isMandatory(wire.getRequirement())
+                        && !isStillProvided(wire, bundle, replacement));
     }
 
     private boolean isStillProvided(BundleWire wire, Bundle changed, Optional<BundleRevision> replacement) {

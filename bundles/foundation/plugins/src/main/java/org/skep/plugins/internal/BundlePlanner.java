@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -71,6 +72,13 @@ final class BundlePlanner {
         plan.add("stop " + name(bundle));
         plan.addAll(describeServiceUsers(bundle));
         return plan;
+    }
+
+    Set<String> dependents(Bundle bundle) {
+        return new BundleDependents(wiring)
+                .findBrokenWires(bundle, Optional.empty())
+                .map(wire -> wire.getRequirer().getSymbolicName())
+                .collect(Collectors.toSet());
     }
 
     List<String> planUninstall(Bundle bundle) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -176,6 +177,11 @@ public final class LocalSwarmBundles implements SwarmBundles {
     public void allowRetry(String name, Duration startTimeout) {
         failedUpdates.computeIfPresent(
                 name, (key, failed) -> failed.startTimeout().equals(startTimeout) ? failed : null);
+    }
+
+    @Override
+    public Set<String> dependents(String name) {
+        return installer.find(name).map(planner::dependents).orElse(Set.of());
     }
 
     @Override

@@ -61,6 +61,17 @@ class LocalSwarmBundlesTest {
     }
 
     @Test
+    void namesTheBundlesThatNeedALibrary() throws Exception {
+        bundles.bring("one", TestJar.of("lib", "1.0.0").exporting("p").bytes());
+        bundles.bring("two", TestJar.of("driver", "1.0.0").importing("p").bytes());
+        bundles.bring(
+                "three",
+                TestJar.of("other", "1.0.0").importing("p;resolution:=optional").bytes());
+
+        assertThat(bundles.dependents("lib")).containsExactly("driver");
+    }
+
+    @Test
     void installsUpdatesAndRemovesBundle() throws Exception {
         assertThat(bundles.check("a.jar", jar("1.0.0")))
                 .isEqualTo(new SwarmBundles.Description("a", "1.0.0", "Does it"));

@@ -2,8 +2,10 @@ package org.skep.agent.plugin;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.skep.agent.support.ArtifactFetcher;
@@ -34,10 +36,16 @@ record PluginSync(SwarmBundles bundles, WorkerSession session, Predicate<String>
         Set<String> desiredBundleNames =
                 desired.stream().map(SwarmPlugin::getBundle).collect(Collectors.toSet());
         // present() lists the installed plug-in bundles by name.
-        for (String name : bundles.present().keySet()) {
-            if (!desiredBundleNames.contains(name)) {
-                remove(name);
-            }
+        Set<String> obsolete = new TreeSet<>(bundles.present().keySet());
+        obsolete.removeAll(desiredBundleNames);
+        while (!obsolete.isEmpty()) {
+            // A library can be removed only after the plug-ins that need the library.
+            String name = obsolete.stream()
+                    .filter(each -> Collections.disjoint(bundles.dependents(each), obsolete))
+                    .findFirst()
+                    .orElse(obsolete.iterator().next());
+            obsolete.remove(name);
+            remove(name);
         }
         List<HostPlugin> statuses = new ArrayList<>();
         for (SwarmPlugin plugin : desired) {
