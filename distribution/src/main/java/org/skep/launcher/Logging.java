@@ -74,20 +74,22 @@ final class Logging {
         fileAppender.setTriggeringPolicy(sizeTrigger);
         fileAppender.start();
 
-        context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.valueOf(level.name()));
         context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(fileAppender);
-        boolean debugging = level == LogLevel.DEBUG || level == LogLevel.TRACE;
-        if (debugging || level == LogLevel.INFO) {
-            VERBOSE_LOGGERS.forEach(name -> context.getLogger(name).setLevel(debugging ? Level.INFO : Level.WARN));
-        }
-        if (!debugging) {
-            CLIENT_ERROR_LOGGERS.forEach(name -> context.getLogger(name).setLevel(Level.OFF));
-        }
+        setLevel(level);
 
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
         Thread.setDefaultUncaughtExceptionHandler((thread, error) ->
                 LoggerFactory.getLogger(Skepd.class).error("Uncaught exception in thread {}", thread.getName(), error));
+    }
+
+    static synchronized void setLevel(LogLevel level) {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        boolean debugging = level == LogLevel.DEBUG || level == LogLevel.TRACE;
+        Level verbose = debugging ? Level.INFO : level == LogLevel.ERROR ? Level.ERROR : Level.WARN;
+        VERBOSE_LOGGERS.forEach(name -> context.getLogger(name).setLevel(verbose));
+        CLIENT_ERROR_LOGGERS.forEach(name -> context.getLogger(name).setLevel(debugging ? null : Level.OFF));
+        context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.valueOf(level.name()));
     }
 
     /** Flushes and closes the log. */

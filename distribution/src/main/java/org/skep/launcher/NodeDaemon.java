@@ -17,6 +17,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import org.skep.api.node.Daemon;
 import org.skep.api.node.DaemonInstance;
+import org.skep.api.node.LogLevelControl;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.RebootCommand;
 import org.skep.api.node.SkepVersions;
@@ -92,6 +93,7 @@ final class NodeDaemon implements Daemon {
                     state.path().resolve("bundles"));
             framework.register(NodeConfig.class, config);
             framework.register(RebootCommand.class, rebootCommand);
+            framework.register(LogLevelControl.class, Logging::setLevel);
             framework.register(Daemon.class, this);
             framework.register(
                     DaemonInstance.class, new DaemonInstance(UUID.randomUUID().toString()));

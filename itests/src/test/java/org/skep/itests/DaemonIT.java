@@ -36,6 +36,19 @@ class DaemonIT {
     }
 
     @Test
+    void changesTheLogLevelWithoutARestart() {
+        try (SkepNode running = SkepNode.started("log-level")) {
+            assertThat(running.log()).doesNotContain(" DEBUG ");
+
+            running.skep("node log-level self debug").expectSuccess();
+            running.init();
+
+            assertThat(running.log()).contains(" DEBUG ");
+            running.leave();
+        }
+    }
+
+    @Test
     void printsVersion() {
         Result result = ProcessRunner.run(List.of(Distribution.unpack().skepd(), "--version"));
 
