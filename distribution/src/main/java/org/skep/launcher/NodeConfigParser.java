@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.skep.api.node.MavenRepository;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.NodeConfig.ApiDoors;
 import org.skep.api.node.NodeConfig.Backups;
@@ -89,6 +90,16 @@ final class NodeConfigParser {
     static Optional<ReleaseKey> releaseKey(List<Setting> settings) {
         return new NodeConfigParser(settings)
                 .get(SettingKey.UPGRADE_KEY, setting -> ReleaseKey.read(setting, path(setting)));
+    }
+
+    static MavenRepository mavenRepository(List<Setting> settings) {
+        return new MavenRepository(new NodeConfigParser(settings).get(SettingKey.MAVEN_REPOSITORY, setting -> {
+            if (!setting.value().matches("https?://[\\w.:-]+(/[\\w./~-]*)?")) {
+                throw StartException.usage(
+                        setting.origin() + ": expected an HTTP or HTTPS URL without a login or a query");
+            }
+            return URI.create(setting.value());
+        }));
     }
 
     static RebootCommand rebootCommand(List<Setting> settings) {

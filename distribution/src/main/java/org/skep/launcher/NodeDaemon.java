@@ -18,6 +18,7 @@ import org.osgi.framework.BundleException;
 import org.skep.api.node.Daemon;
 import org.skep.api.node.DaemonInstance;
 import org.skep.api.node.LogLevelControl;
+import org.skep.api.node.MavenRepository;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.RebootCommand;
 import org.skep.api.node.SkepVersions;
@@ -72,7 +73,7 @@ final class NodeDaemon implements Daemon {
      * Runs until the OSGi framework stops, and returns the exit status. On a signal, a shutdown hook stops the
      * framework.
      */
-    int run(RebootCommand rebootCommand) {
+    int run(RebootCommand rebootCommand, MavenRepository repository) {
         StateDirectory state = StateDirectory.open(config.stateDir());
         Logging.start(state.directory("log"), config.logLevel());
         System.setOut(LoggingOutputStream.into(LoggerFactory.getLogger("stdout")));
@@ -94,6 +95,7 @@ final class NodeDaemon implements Daemon {
             framework.register(NodeConfig.class, config);
             framework.register(RebootCommand.class, rebootCommand);
             framework.register(LogLevelControl.class, Logging::setLevel);
+            framework.register(MavenRepository.class, repository);
             framework.register(Daemon.class, this);
             framework.register(
                     DaemonInstance.class, new DaemonInstance(UUID.randomUUID().toString()));

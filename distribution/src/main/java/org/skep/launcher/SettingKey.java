@@ -41,6 +41,7 @@ enum SettingKey {
             "reboot-command",
             "COMMAND",
             "Shell command with which 'node reboot' reboots this host (default: shutdown -r now)"),
+    MAVEN_REPOSITORY("maven-repository", "URL", "Maven repository for 'plugin install mvn:...'"),
     BACKUP_DIR("backup-dir", "DIR", "Directory for scheduled swarm backups, written while this node is a manager"),
     BACKUP_PASSPHRASE_FILE(
             "backup-passphrase-file", "FILE", "File whose first line is the passphrase for scheduled backups"),

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.skep.api.node.MavenRepository;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.RebootCommand;
 import picocli.CommandLine;
@@ -78,6 +79,7 @@ public final class Skepd {
         NodeConfig config = NodeConfigParser.of(version, settings);
         Optional<ReleaseKey> releaseKey = NodeConfigParser.releaseKey(settings);
         RebootCommand rebootCommand = NodeConfigParser.rebootCommand(settings);
+        MavenRepository repository = NodeConfigParser.mavenRepository(settings);
         Distribution distribution = Distribution.at(home);
         if (flags.check()) {
             out.println("skepd " + version);
@@ -92,7 +94,7 @@ public final class Skepd {
                 releaseKey,
                 arguments,
                 restarter);
-        return new NodeDaemon(config, distribution, versions, restarter, out, err).run(rebootCommand);
+        return new NodeDaemon(config, distribution, versions, restarter, out, err).run(rebootCommand, repository);
     }
 
     private static Path configFile(Installation installed) {

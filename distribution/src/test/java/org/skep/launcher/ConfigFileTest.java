@@ -31,11 +31,11 @@ class ConfigFileTest {
             delimiter = '|',
             value = {
                 "hostnam = x | skep.conf:1: unknown key 'hostnam' (known keys: state-dir, hostname, ssh-addr, ui-addr,"
-                        + " publish-addr, api-addr, api-group, runtime, docker-host, label, generic-resource, log-level, upgrade-key, reboot-command,"
+                        + " publish-addr, api-addr, api-group, runtime, docker-host, label, generic-resource, log-level, upgrade-key, reboot-command, maven-repository,"
                         + " backup-dir, backup-passphrase-file, backup-interval, backup-keep)",
                 "hostname x | skep.conf:1: 'hostname x' is not of the form key = value",
                 "Hostname = x | skep.conf:1: unknown key 'Hostname' (known keys: state-dir, hostname, ssh-addr, ui-addr,"
-                        + " publish-addr, api-addr, api-group, runtime, docker-host, label, generic-resource, log-level, upgrade-key, reboot-command,"
+                        + " publish-addr, api-addr, api-group, runtime, docker-host, label, generic-resource, log-level, upgrade-key, reboot-command, maven-repository,"
                         + " backup-dir, backup-passphrase-file, backup-interval, backup-keep)",
             })
     void namesTheBadLine(String line, String message) {

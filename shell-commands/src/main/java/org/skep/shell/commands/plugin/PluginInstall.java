@@ -13,6 +13,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.node.MavenRepository;
 import org.skep.api.node.SwarmBundles;
 import org.skep.api.util.Sha256;
 import org.skep.control.Control;
@@ -31,16 +32,16 @@ import picocli.CommandLine.Parameters;
 @Command(name = "install", description = "Install a plugin on every node of the swarm")
 public final class PluginInstall implements ShellCommand {
 
-    /** The maximum size of a plug-in in bytes. A larger file is almost certainly the wrong file. */
-    static final int MAX_SIZE = 64 << 20;
-
     @Recorded
-    @Parameters(paramLabel = "FILE|-", description = "JAR file on this host, or '-' for standard input")
+    @Parameters(paramLabel = "FILE|URL|-", description = JarSource.HELP)
     private String file;
 
     @Recorded
     @Option(names = "--name", paramLabel = "NAME", description = "Plugin name (default: the bundle's name)")
     private String name = "";
+
+    @Mixin
+    private JarSource source = new JarSource();
 
     @Mixin
     private PluginWaitOptions waitOptions = new PluginWaitOptions();
@@ -50,18 +51,21 @@ public final class PluginInstall implements ShellCommand {
 
     private final Control control;
     private final SwarmBundles bundles;
+    private final MavenRepository repository;
 
     @Activate
-    public PluginInstall(@Reference Control control, @Reference SwarmBundles bundles) {
+    public PluginInstall(
+            @Reference Control control, @Reference SwarmBundles bundles, @Reference MavenRepository repository) {
         this.control = control;
         this.bundles = bundles;
+        this.repository = repository;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        byte[] jar = session.read(file, MAX_SIZE);
+        byte[] jar = source.read(file, repository, session);
         // bundles.check() validates the JAR file and returns the metadata of its bundle.
-        SwarmPlugin plugin = withBundleMetadata(SwarmPlugin.newBuilder(), bundles.check(file, jar));
+        SwarmPlugin plugin = withBundleMetadata(SwarmPlugin.newBuilder(), bundles.check(JarSource.name(file), jar));
         SwarmPlugin named = plugin.toBuilder()
                 .setName(name.isEmpty() ? plugin.getBundle() : name)
                 .build();

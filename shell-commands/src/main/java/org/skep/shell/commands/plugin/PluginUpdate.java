@@ -9,6 +9,7 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Recorded;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.node.MavenRepository;
 import org.skep.api.node.SwarmBundles;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
@@ -35,28 +36,34 @@ public final class PluginUpdate implements ShellCommand {
     private String reference;
 
     @Recorded
-    @Parameters(index = "1", paramLabel = "FILE|-", description = "JAR file on this host, or '-' for standard input")
+    @Parameters(index = "1", paramLabel = "FILE|URL|-", description = JarSource.HELP)
     private String file;
+
+    @Mixin
+    private JarSource source = new JarSource();
 
     @Mixin
     private PluginWaitOptions waitOptions = new PluginWaitOptions();
 
     private final Control control;
     private final SwarmBundles bundles;
+    private final MavenRepository repository;
 
     @Activate
-    public PluginUpdate(@Reference Control control, @Reference SwarmBundles bundles) {
+    public PluginUpdate(
+            @Reference Control control, @Reference SwarmBundles bundles, @Reference MavenRepository repository) {
         this.control = control;
         this.bundles = bundles;
+        this.repository = repository;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
         SwarmPlugin current = control.plugins().get(reference);
-        byte[] jar = session.read(file, PluginInstall.MAX_SIZE);
+        byte[] jar = source.read(file, repository, session);
         // bundles.check() validates the JAR file and returns the metadata of its bundle.
         SwarmPlugin next = PluginInstall.withBundleMetadata(
-                PluginVersions.withoutHistory(current).toBuilder(), bundles.check(file, jar));
+                PluginVersions.withoutHistory(current).toBuilder(), bundles.check(JarSource.name(file), jar));
         return waitOptions.apply(
                 control, session, () -> control.plugins().update(waitOptions.withStartTimeout(next), jar));
     }

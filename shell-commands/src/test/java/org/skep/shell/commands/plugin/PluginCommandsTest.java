@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.node.MavenRepository;
 import org.skep.protocol.Mount;
 import org.skep.protocol.Network;
 import org.skep.protocol.Node;
@@ -25,6 +27,7 @@ import org.skep.shell.commands.testing.Fakes;
 
 class PluginCommandsTest {
 
+    private final MavenRepository repository = new MavenRepository(Optional.empty());
     private final FakeControl control = new FakeControl();
     private final FakeSession session = new FakeSession()
             .file("scratch.jar", "org.example.scratch 1.0.0")
@@ -46,8 +49,8 @@ class PluginCommandsTest {
     @Test
     void removesALibraryOnlyWithItsDependents() {
         session.file("lib.jar", "lib 1.0.0");
-        run(new PluginInstall(control, control.plugins), "lib.jar");
-        run(new PluginInstall(control, control.plugins), "--name", "scratch", "scratch.jar");
+        run(new PluginInstall(control, control.plugins, repository), "lib.jar");
+        run(new PluginInstall(control, control.plugins, repository), "--name", "scratch", "scratch.jar");
         control.plugins.dependents.put("lib", Set.of("org.example.scratch"));
 
         assertThat(run(new PluginInspect(control, control.plugins), "lib", "scratch"))
@@ -60,7 +63,7 @@ class PluginCommandsTest {
 
     @Test
     void installsListsUpdatesAndRemoves() {
-        assertThat(run(new PluginInstall(control, control.plugins), "--name", "scratch", "scratch.jar"))
+        assertThat(run(new PluginInstall(control, control.plugins, repository), "--name", "scratch", "scratch.jar"))
                 .isEqualTo("scratch 1.0.0 runs on 1 of 2 nodes");
         assertThat(run(new PluginLs(control))).isEqualTo("""
                 ID            NAME     VERSION  DESCRIPTION  NODES
@@ -71,7 +74,7 @@ class PluginCommandsTest {
                 host2  Down           the node is down""");
         assertThat(run(new PluginInspect(control, control.plugins), "scratch"))
                 .contains("Bundle=org.example.scratch", "CreatedAt=2026-11-20T11:59:00Z", "Hostname=host2");
-        assertThat(run(new PluginUpdate(control, control.plugins), "-d", "scratch", "next.jar"))
+        assertThat(run(new PluginUpdate(control, control.plugins, repository), "-d", "scratch", "next.jar"))
                 .isEqualTo("scratch 2.0.0 is being installed on 2 nodes");
         assertThat(run(new PluginRm(control, control.plugins), "scratch")).isEqualTo("scratch");
         assertThat(control.plugins().list()).isEmpty();
@@ -79,9 +82,19 @@ class PluginCommandsTest {
 
     @Test
     void repeatsInstallationAndRemoval() {
-        run(new PluginInstall(control, control.plugins), "--if-not-exists", "--name", "scratch", "scratch.jar");
+        run(
+                new PluginInstall(control, control.plugins, repository),
+                "--if-not-exists",
+                "--name",
+                "scratch",
+                "scratch.jar");
 
-        assertThat(run(new PluginInstall(control, control.plugins), "--if-not-exists", "--name", "scratch", "next.jar"))
+        assertThat(run(
+                        new PluginInstall(control, control.plugins, repository),
+                        "--if-not-exists",
+                        "--name",
+                        "scratch",
+                        "next.jar"))
                 .isEqualTo("scratch 1.0.0 is already installed, and runs on 1 of 2 nodes");
         assertThat(session.stderr()).contains("differs in: the version, the file");
         assertThat(run(new PluginRm(control, control.plugins), "--if-exists", "other", "scratch"))
@@ -92,9 +105,10 @@ class PluginCommandsTest {
     void reportsFailedNodesWithReason() {
         control.plugins.problem = "it lacks a package";
 
-        assertThatThrownBy(() -> run(new PluginInstall(control, control.plugins), "scratch.jar"))
+        assertThatThrownBy(() -> run(new PluginInstall(control, control.plugins, repository), "scratch.jar"))
                 .hasMessage("org.example.scratch 1.0.0 runs on 0 of 2 nodes; host1: it lacks a package");
-        assertThatThrownBy(() -> run(new PluginInstall(control, control.plugins), "--if-not-exists", "scratch.jar"))
+        assertThatThrownBy(() ->
+                        run(new PluginInstall(control, control.plugins, repository), "--if-not-exists", "scratch.jar"))
                 .hasMessageContaining("host1: it lacks a package");
         assertThat(run(new PluginPs(control), "org.example.scratch"))
                 .contains("host1  Failed         it lacks a package");
@@ -102,7 +116,7 @@ class PluginCommandsTest {
 
     @Test
     void psAddsControllersOnlyToTheDefaultFormat() {
-        run(new PluginInstall(control, control.plugins), "--name", "scratch", "scratch.jar");
+        run(new PluginInstall(control, control.plugins, repository), "--name", "scratch", "scratch.jar");
         ExtensionStatus status = ExtensionStatus.newBuilder()
                 .addControllers(ControllerStatus.newBuilder()
                         .setName("sync")
@@ -175,7 +189,7 @@ class PluginCommandsTest {
 
     @Test
     void rmAsksAtATerminalIfServicesUseADriver() {
-        run(new PluginInstall(control, control.plugins), "--name", "scratch", "scratch.jar");
+        run(new PluginInstall(control, control.plugins, repository), "--name", "scratch", "scratch.jar");
         Node.Builder node = control.nodes.get(0).toBuilder();
         node.getDescriptionBuilder().getPluginsBuilder(0).addNetworkDrivers("vlan");
         control.nodes.set(0, node.build());
@@ -207,14 +221,14 @@ class PluginCommandsTest {
                 .setName("dir");
         control.services.add(db.build());
         control.plugins.report = HostPlugin.newBuilder().addVolumeDrivers("dir").build();
-        run(new PluginInstall(control, control.plugins), "--name", "scratch", "scratch.jar");
+        run(new PluginInstall(control, control.plugins, repository), "--name", "scratch", "scratch.jar");
         assertThat(session.stderr()).isEmpty();
         control.plugins.report = HostPlugin.newBuilder()
                 .setWaitingComponents(1)
                 .setWaitingReason("Sync is waiting for a service")
                 .build();
 
-        run(new PluginUpdate(control, control.plugins), "scratch", "next.jar");
+        run(new PluginUpdate(control, control.plugins, repository), "scratch", "next.jar");
 
         assertThat(session.stderr())
                 .contains(
@@ -233,10 +247,10 @@ class PluginCommandsTest {
 
     @Test
     void rejectsFileThatIsNotABundle() {
-        assertThatThrownBy(() -> run(new PluginInstall(control, control.plugins), "notes.txt"))
+        assertThatThrownBy(() -> run(new PluginInstall(control, control.plugins, repository), "notes.txt"))
                 .hasMessage("notes.txt is not a bundle: it is not a jar file");
         assertThat(control.plugins().list()).isEmpty();
-        assertThatThrownBy(() -> run(new PluginUpdate(control, control.plugins), "gone", "next.jar"))
+        assertThatThrownBy(() -> run(new PluginUpdate(control, control.plugins, repository), "gone", "next.jar"))
                 .hasMessage("no such plugin: gone");
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.node.MavenRepository;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmBundles;
 import org.skep.control.Control;
@@ -177,6 +178,9 @@ public abstract class CommandTable {
         }
         if (type == SwarmBundles.class) {
             return new FakeControl().plugins;
+        }
+        if (type == MavenRepository.class) {
+            return new MavenRepository(Optional.empty());
         }
         if (type == ResponseBudget.class) {
             return new ResponseBudget();
