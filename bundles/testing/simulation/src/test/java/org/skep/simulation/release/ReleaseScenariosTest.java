@@ -7,6 +7,7 @@ import static org.skep.simulation.release.Shop.LIMITED;
 import static org.skep.simulation.release.ShopFiles.STACK;
 import static org.skep.simulation.release.ShopFiles.WEB;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -120,6 +121,21 @@ class ReleaseScenariosTest {
                 .setType(Mount.Type.BIND)
                 .setSource("/")
                 .setTarget("/host");
+    }
+
+    @Test
+    void rollbackOfAnAdminDoesNotApproveARemovedConfigOfALimitedUser() throws InterruptedException {
+        StackSpec.Builder files = ShopFiles.stack(FIRST);
+        files.getConfigsBuilder(1).setData(ByteString.copyFromUtf8("script of ci"));
+        deploy(LIMITED, files);
+        deploy(ADMIN, ShopFiles.stack(FIRST.with(Key.IMAGE, "good2")).removeConfigs(1));
+        rollBack();
+
+        assertRefused(
+                "RESTRICTED_CONTENT",
+                "config shop_job",
+                () -> deploy(
+                        ADMIN, ShopFiles.stack(FIRST.with(Key.AGENT, "agent")).removeConfigs(1)));
     }
 
     @Test

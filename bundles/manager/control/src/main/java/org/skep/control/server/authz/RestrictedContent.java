@@ -1,6 +1,8 @@
 package org.skep.control.server.authz;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -17,7 +19,7 @@ import org.skep.store.SpecsInUse;
 import org.skep.store.View;
 
 /** Keeps the secrets and configs of restricted users away from services with host access. */
-final class RestrictedContent {
+public final class RestrictedContent {
     private RestrictedContent() {}
 
     /**
@@ -43,6 +45,31 @@ final class RestrictedContent {
                                 .anyMatch(spec -> policy.findServiceAccess(spec).isPresent())
                 ? kind.write().apply(content.withRestrictedAuthor(true))
                 : object;
+    }
+
+    /**
+     * Whether content that a rollback or a restore writes gets the mark. If no version has the content any more, the
+     * author is unknown, and only its earlier use with host access shows that the content was approved.
+     */
+    public static boolean isRestoredWithMark(
+            View view, ContentKind<?> kind, String name, ByteString data, List<ServiceSpec> restored) {
+        ContentReader<?> contents = new ContentReader<>(kind, view);
+        return contents.firstVersions().named(name).stream()
+                .flatMap(first -> contents.versions(first).stream())
+                .filter(version -> version.data().equals(data))
+                .map(StoredContent::hasRestrictedAuthor)
+                .reduce(Boolean::logicalAnd)
+                .orElseGet(() -> hasRestrictedUsers(view)
+                        && restored.stream()
+                                .noneMatch(spec ->
+                                        contents.isUsedBy(spec, name) && HostAccessPolicy.hasAnyAccess(view, spec)));
+    }
+
+    private static boolean hasRestrictedUsers(View view) {
+        return view.cluster()
+                .filter(cluster -> cluster.getSpec().getRestrictOperators()
+                        || cluster.getAccess().getLimitedUsersCount() > 0)
+                .isPresent();
     }
 
     /** Refuses a change that combines marked content with host access, also for an admin. */

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.control.server.authz.RestrictedContent;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentReference;
@@ -198,16 +199,29 @@ public final class StackDeployment {
      * Creates or updates a secret or config. Changed data creates a new version, which the stack's services receive
      * when their specifications are written.
      *
+     * @param restored the services that return with the content; empty if the user has supplied the content
      * @return the ID of the newest version
      */
     <T extends Message> String deployContent(
-            ContentKind<T> kind, Annotations annotations, ByteString data, Driver templating, Mode deployMode) {
+            ContentKind<T> kind,
+            Annotations annotations,
+            ByteString data,
+            Driver templating,
+            Optional<List<ServiceSpec>> restored) {
         String name = annotations.getName();
         ContentWriter<T> writer = new ContentWriter<>(kind, tx);
+        boolean restricted = restored.filter(
+                        services -> RestrictedContent.isRestoredWithMark(tx, kind, name, data, services))
+                .isPresent();
         Optional<StoredContent> existing = kind.table().apply(tx).named(name).map(kind.read());
         if (existing.isEmpty()) {
             addChange(Action.CREATE, kind.noun(), name);
-            return writer.create(Ids.random(), annotations, data, templating).id();
+            String id =
+                    writer.create(Ids.random(), annotations, data, templating).id();
+            if (restricted) {
+                tx.update(kind.write().apply(writer.contents().find(id).withRestrictedAuthor(true)));
+            }
+            return id;
         }
         members.requireMember(kind.noun(), existing.get().annotations());
         StoredContent firstVersion = writer.relabel(existing.get(), annotations.getLabelsMap());
@@ -220,13 +234,7 @@ public final class StackDeployment {
                 templating,
                 ContentVersion.getDefaultInstance(),
                 false);
-        // The user of a rollback has not supplied the content.
-        boolean restricted = deployMode == Mode.ROLLBACK
-                && writer.contents().versions(firstVersion).stream()
-                        .filter(requested::hasContentOf)
-                        .map(StoredContent::hasRestrictedAuthor)
-                        .reduce(Boolean::logicalAnd)
-                        .orElse(false);
+
         StoredContent updatedVersion =
                 writer.update(firstVersion, requested.withRestrictedAuthor(restricted), /* rollbackTo= */ 0);
         boolean same = updatedVersion.number() == previousVersion.number();
@@ -273,12 +281,22 @@ public final class StackDeployment {
     }
 
     private void deployContents(StackSpec spec, Mode mode) {
+        Optional<List<ServiceSpec>> restored =
+                Optional.of(spec.getServicesList()).filter(any -> mode == Mode.ROLLBACK);
         spec.getSecretsList()
                 .forEach(secret -> deployContent(
-                        ContentKind.SECRET, secret.getAnnotations(), secret.getData(), secret.getTemplating(), mode));
+                        ContentKind.SECRET,
+                        secret.getAnnotations(),
+                        secret.getData(),
+                        secret.getTemplating(),
+                        restored));
         spec.getConfigsList()
                 .forEach(config -> deployContent(
-                        ContentKind.CONFIG, config.getAnnotations(), config.getData(), config.getTemplating(), mode));
+                        ContentKind.CONFIG,
+                        config.getAnnotations(),
+                        config.getData(),
+                        config.getTemplating(),
+                        restored));
     }
 
     /** Writes all services before validating any, because a port may move from one service to another. */

@@ -182,7 +182,8 @@ record StackRestoreWriter(StackMembers saved) {
                         backup.find(use.name()).annotations(),
                         old.get().data(),
                         old.get().templating(),
-                        StackDeployment.Mode.ROLLBACK));
+                        Optional.of(List.<ServiceSpec>of())
+                                .filter(any -> old.get().hasRestrictedAuthor())));
     }
 
     /** If services of the backup were rolled back, the stack does not run the revision of an unsuccessful release. */

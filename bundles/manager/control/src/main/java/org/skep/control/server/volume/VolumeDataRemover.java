@@ -32,7 +32,6 @@ import org.skep.store.View;
 record VolumeDataRemover(Volume volume, View view) {
 
     /**
-     *
      * @throws org.skep.api.SkepException {@code IN_USE_BRIEFLY} if a node has stopping tasks that use the volume
      */
     VolumeRemoval delete(NodeRequestBroker broker, RemoveVolumeRequest removal) {
