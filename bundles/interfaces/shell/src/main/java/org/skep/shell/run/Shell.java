@@ -330,11 +330,15 @@ public final class Shell implements Interpreter {
 
     /** Returns the text of a line for the stored history. */
     public String recordedText(String line) {
-        return recorder().describe(line);
+        return new LineRecorder(commandIndex()).describe(line);
     }
 
+    /** Also knows the names of unavailable commands. Listing those is slow, so this is only for refused lines. */
     private LineRecorder recorder() {
-        return new LineRecorder(commandIndex());
+        List<CommandEntry> all = new ArrayList<>(commands.unavailableEntries());
+        all.addAll(commands.entries());
+        all.addAll(builtins);
+        return new LineRecorder(new CommandIndex(all));
     }
 
     /** An index and the list of commands that it was built from. */
