@@ -84,7 +84,7 @@ class UnixSocketServerTest {
         }
         assertThat(Files.readString(state.resolve("log/audit.log")))
                 .contains("\"event\":\"login\",\"user\":\"local\",\"origin\":\"unix:" + System.getProperty("user.name"))
-                .contains("\"command\":\"node lss\"");
+                .contains("\"command\":\"node ***\"");
     }
 
     @Test
