@@ -64,6 +64,7 @@
     <module>bundles/features/reboot</module>
     <module>plugins-network</module>
     <module>plugins-network/ingress</module>
+    <module>plugins-network/lan</module>
     <module>plugins-network/names</module>
     <module>plugins-network/overlay</module>
     <module>plugins-network/proxy</module>
@@ -430,6 +431,11 @@
       <dependency>
         <groupId>org.skep</groupId>
         <artifactId>org.skep.overlay</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.skep</groupId>
+        <artifactId>org.skep.lan</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -168,6 +168,7 @@
         <include>org.skep:org.skep.volume.nfs</include>
         <include>org.skep:org.skep.network</include>
         <include>org.skep:org.skep.overlay</include>
+        <include>org.skep:org.skep.lan</include>
         <include>org.skep:org.skep.names</include>
         <include>org.skep:org.skep.proxy</include>
       </includes>

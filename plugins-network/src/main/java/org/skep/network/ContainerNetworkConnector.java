@@ -88,7 +88,7 @@ public final class ContainerNetworkConnector implements ContainerNetworks {
                     .withContainerNetwork(endpoint)
                     .exec();
         } catch (RuntimeException e) {
-            throw BridgeDriver.toSkepException(network, e);
+            throw DockerNetworks.toSkepException(network, e);
         }
     }
 
@@ -146,7 +146,7 @@ public final class ContainerNetworkConnector implements ContainerNetworks {
                     .withForce(force)
                     .exec();
         } catch (RuntimeException e) {
-            throw BridgeDriver.toSkepException(network, e);
+            throw DockerNetworks.toSkepException(network, e);
         }
     }
 
@@ -160,7 +160,7 @@ public final class ContainerNetworkConnector implements ContainerNetworks {
             }
             throw SkepException.user(ErrorCodes.CONTAINER_NOT_FOUND, "no container " + container + " on this host", "");
         } catch (RuntimeException e) {
-            throw BridgeDriver.toSkepException(network, e);
+            throw DockerNetworks.toSkepException(network, e);
         }
         if (labels != null && labels.containsKey(ContainerLabels.TASK)) {
             throw SkepException.state(

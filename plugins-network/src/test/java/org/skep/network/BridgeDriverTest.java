@@ -55,7 +55,7 @@ class BridgeDriverTest extends NetworkDriverContract {
 
     private final List<TaskController> tasks = new ArrayList<>();
     private final List<NetworkDescription> networks = new CopyOnWriteArrayList<>();
-    private BridgeDriver driver = new BridgeDriver(CLIENT, NODE);
+    private BridgeDriver driver = new BridgeDriver(new DockerNetworks(CLIENT, NODE));
 
     @Override
     protected NetworkDriver driver() {
@@ -64,7 +64,7 @@ class BridgeDriverTest extends NetworkDriverContract {
 
     @Override
     protected NetworkDriver restarted() {
-        driver = new BridgeDriver(CLIENT, NODE);
+        driver = new BridgeDriver(new DockerNetworks(CLIENT, NODE));
         return driver;
     }
 

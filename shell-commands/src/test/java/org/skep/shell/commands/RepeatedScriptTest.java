@@ -26,6 +26,7 @@ import org.skep.shell.commands.service.ServiceRm;
 import org.skep.shell.commands.swarm.SwarmInit;
 import org.skep.shell.commands.swarm.SwarmJoin;
 import org.skep.shell.commands.testing.CommandRunner;
+import org.skep.shell.commands.testing.FakeConfigNetworks;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeFeatures;
 import org.skep.shell.commands.testing.FakeSession;
@@ -69,12 +70,14 @@ class RepeatedScriptTest {
     @Test
     void keepsNetworkAndVolume() {
         for (int i = 0; i < 2; i++) {
-            run(new NetworkCreate(control, List.of()), "--if-not-exists -d overlay --subnet 10.5.0.0/16 back");
+            run(
+                    new NetworkCreate(control, new FakeConfigNetworks(), List.of()),
+                    "--if-not-exists -d overlay --subnet 10.5.0.0/16 back");
             run(new VolumeCreate(control), "--if-not-exists --label a=b data");
         }
         assertThat(session.stderr()).isEmpty();
 
-        run(new NetworkCreate(control, List.of()), "--if-not-exists --internal back");
+        run(new NetworkCreate(control, new FakeConfigNetworks(), List.of()), "--if-not-exists --internal back");
         run(new VolumeCreate(control), "--if-not-exists --relocate wait data");
 
         assertThat(session.stderr()).contains("--driver, subnets, --internal", "--label, --relocate");
@@ -139,7 +142,7 @@ class RepeatedScriptTest {
         for (ShellCommand command : List.of(
                 new SecretRm(control),
                 new ConfigRm(control),
-                new NetworkRm(control),
+                new NetworkRm(control, new FakeConfigNetworks()),
                 new VolumeRm(control),
                 new NodeRm(control, new FakeFeatures()))) {
             assertThat(run(command, "--if-exists gone")).isEmpty();

@@ -1,6 +1,9 @@
 package org.skep.control;
 
+import java.util.HashMap;
+import java.util.Map;
 import org.skep.api.network.NetworkDescription;
+import org.skep.api.network.NetworkOptions;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 
@@ -12,10 +15,14 @@ public final class NetworkDescriptions {
     /** Describes the network as specified, without allocated addresses. */
     public static NetworkDescription of(Network network) {
         NetworkSpec spec = network.getSpec();
+        Map<String, String> options = new HashMap<>(spec.getDriverConfig().getOptionsMap());
+        if (spec.hasNetwork()) {
+            options.put(NetworkOptions.CONFIG_FROM, spec.getNetwork());
+        }
         return new NetworkDescription(
                 network.getId(),
                 spec.getAnnotations().getName(),
-                spec.getDriverConfig().getOptionsMap(),
+                options,
                 spec.getAnnotations().getLabelsMap(),
                 spec.getIpam().getConfigsList().stream()
                         .map(ipamConfig -> new NetworkDescription.Subnet(

@@ -3,7 +3,9 @@ package org.skep.shell.commands.network;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.skep.api.command.Session;
+import org.skep.api.network.NetworkOptions;
 import org.skep.control.Control;
+import org.skep.control.NetworkDescriptions;
 import org.skep.docker.json.NetworkTree;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
@@ -34,7 +36,9 @@ public final class LocalNetworkWarning {
         }
         String names = networks.stream()
                 .flatMap(id -> new ObjectLookup<Network>(control.networks()::get, Names::of).find(id).stream())
-                .filter(network -> NetworkTree.scope(network).equals("local") && !NetworkTree.builtin(network))
+                .filter(network -> !network.getSpansSwarm()
+                        && !NetworkDescriptions.of(network).options().containsKey(NetworkOptions.CONFIG_FROM)
+                        && !NetworkTree.builtin(network))
                 .map(Names::of)
                 .sorted()
                 .collect(Collectors.joining(", "));

@@ -7,6 +7,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Differences;
 import org.skep.api.command.IfNotExistsOption;
@@ -50,8 +52,8 @@ import picocli.CommandLine.Spec;
 @Command(name = "create", description = "Create a network")
 public final class NetworkCreate implements ShellCommand, Validatable {
 
-    private static final String[] UNSUPPORTED_VALUE_FLAGS = {"--config-from", "--ipam-driver=default", "--ipam-opt"};
-    private static final String[] UNSUPPORTED_BOOLEAN_FLAGS = {"--config-only=false", "--ipv4=true"};
+    private static final String[] UNSUPPORTED_VALUE_FLAGS = {"--ipam-driver=default", "--ipam-opt"};
+    private static final String[] UNSUPPORTED_BOOLEAN_FLAGS = {"--ipv4=true"};
 
     private static final String OVERLAY = "overlay";
 
@@ -112,21 +114,34 @@ public final class NetworkCreate implements ShellCommand, Validatable {
     @Option(
             names = "--scope",
             paramLabel = "SCOPE",
-            description = "Network scope; must match the driver's scope, which is the default")
-    private String scope = "swarm";
+            description = "Network scope; the swarm manages all networks except those with --config-only")
+    private String scope = "";
+
+    @Option(names = "--config-only", description = "Create a configuration network on this host")
+    private boolean configOnly;
+
+    @Recorded
+    @Option(
+            names = "--config-from",
+            paramLabel = "NETWORK",
+            description = "Configuration network that has each host's options and subnets")
+    private Optional<String> configFrom = Optional.empty();
 
     @Mixin
     private IfNotExistsOption ifNotExists = new IfNotExistsOption();
 
     private final Control control;
+    private final ConfigNetworks configs;
     private final List<ContainerNetworks> engines;
     private CommandSpec command;
 
     @Activate
     public NetworkCreate(
             @Reference Control control,
+            @Reference ConfigNetworks configs,
             @Reference(policyOption = ReferencePolicyOption.GREEDY) List<ContainerNetworks> engines) {
         this.control = control;
+        this.configs = configs;
         this.engines = engines;
     }
 
@@ -141,7 +156,11 @@ public final class NetworkCreate implements ShellCommand, Validatable {
     public void validate() {
         UnsupportedFlags.reject(command, UNSUPPORTED_VALUE_FLAGS);
         UnsupportedFlags.reject(command, UNSUPPORTED_BOOLEAN_FLAGS);
-        if (!scope.equals("swarm") && (!scope.equals("local") || driver.equals(OVERLAY))) {
+        if (configOnly && (configFrom.isPresent() || internal || attachable || ingress || scope.equals("swarm"))) {
+            throw usageError("--config-only cannot be combined with --config-from, --internal, --attachable, --ingress"
+                    + " or --scope swarm");
+        }
+        if (!scope.matches("|swarm") && (!scope.equals("local") || driver.equals(OVERLAY))) {
             throw usageError("'" + ValueErrors.printable(scope) + "' is not the scope of "
                     + ValueErrors.printable(driver) + " networks: omit --scope");
         }
@@ -155,9 +174,10 @@ public final class NetworkCreate implements ShellCommand, Validatable {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
+
         NetworkSpec.Builder spec = NetworkSpec.newBuilder()
                 .setAnnotations(options.annotations(name))
-                .setDriverConfig(options.driver(driver))
+                .setDriverConfig(options.driver(configOnly ? "null" : driver))
                 .setInternal(internal)
                 .setAttachable(attachable)
                 .setIpv6Enabled(ipv6)
@@ -165,12 +185,23 @@ public final class NetworkCreate implements ShellCommand, Validatable {
         if (!subnets.isEmpty()) {
             spec.setIpam(ipam());
         }
-        Optional<Network> existing =
-                ifNotExists.existing(() -> new ObjectLookup<Network>(control.networks()::get, Names::of).find(name));
+        configFrom.ifPresent(spec::setNetwork);
+        Optional<Network> existing = ifNotExists.existing(() -> configOnly
+                ? configs.find(name)
+                : new ObjectLookup<Network>(control.networks()::get, Names::of).find(name));
         if (existing.isPresent()) {
             differences(existing.get().getSpec(), spec.build())
                     .warn(session, "network " + name, "remove the network to change it");
             return Outcome.text(existing.get().getId());
+        }
+        if (configOnly) {
+            return Outcome.text(configs.create(spec.build()));
+        }
+        if (configs.find(name).isPresent()) {
+            throw SkepException.state(
+                    ErrorCodes.NAME_CONFLICT,
+                    "this host has a configuration network named " + name,
+                    "use another name");
         }
         Network created = control.leader().call(leader -> leader.createNetwork(spec.build()));
         if (attachable && created.getSpansSwarm()) {
@@ -183,11 +214,15 @@ public final class NetworkCreate implements ShellCommand, Validatable {
     }
 
     private Differences differences(NetworkSpec existing, NetworkSpec requested) {
-        return options.differences(existing.getAnnotations(), existing.getDriverConfig(), driver)
+        return options.differences(
+                        existing.getAnnotations(),
+                        existing.getDriverConfig(),
+                        requested.getDriverConfig().getName())
                 .compare(
                         "subnets",
                         existing.getIpam().getConfigsList(),
                         requested.getIpam().getConfigsList())
+                .compare("--config-from", existing.getNetwork(), requested.getNetwork())
                 .compare("--attachable", existing.getAttachable(), requested.getAttachable())
                 .compare("--ingress", existing.getIngress(), requested.getIngress())
                 .compare("--internal", existing.getInternal(), requested.getInternal())

@@ -49,15 +49,20 @@ public final class NetworkInspect implements ShellCommand {
     private boolean verbose;
 
     private final Control control;
+    private final ConfigNetworks configs;
 
     @Activate
-    public NetworkInspect(@Reference Control control) {
+    public NetworkInspect(@Reference Control control, @Reference ConfigNetworks configs) {
         this.control = control;
+        this.configs = configs;
     }
 
     @Override
     public Outcome run(Session session) {
-        return format.print(references, reference -> tree(control.networks().get(reference)));
+        return format.print(
+                references,
+                reference -> tree(configs.find(reference)
+                        .orElseGet(() -> control.networks().get(reference))));
     }
 
     private Map<String, Object> tree(Network network) {

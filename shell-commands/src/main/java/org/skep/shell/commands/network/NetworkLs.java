@@ -50,16 +50,18 @@ public final class NetworkLs implements ShellCommand {
     private FilterOption filter = new FilterOption(() -> keys(Set.of()));
 
     private final Control control;
+    private final ConfigNetworks configs;
 
     @Activate
-    public NetworkLs(@Reference Control control) {
+    public NetworkLs(@Reference Control control, @Reference ConfigNetworks configs) {
         this.control = control;
+        this.configs = configs;
     }
 
     @Override
     public Outcome run(Session session) {
         Predicate<Network> matches = filter.toPredicate(keys(filter.has(DANGLING) ? usedNetworkIds() : Set.of()));
-        List<Network> networks = control.networks().list().stream()
+        List<Network> networks = Stream.concat(control.networks().list().stream(), configs.list().stream())
                 .filter(matches)
                 .sorted(Comparator.comparing(
                         network -> network.getSpec().getAnnotations().getName(), new NaturalOrder()))

@@ -52,20 +52,27 @@ public final class NetworkRm implements ShellCommand {
     private IfExistsOption ifExists = new IfExistsOption();
 
     private final Control control;
+    private final ConfigNetworks configs;
 
     @Activate
-    public NetworkRm(@Reference Control control) {
+    public NetworkRm(@Reference Control control, @Reference ConfigNetworks configs) {
         this.control = control;
+        this.configs = configs;
     }
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        ObjectLookup<Network> lookup = new ObjectLookup<>(control.networks()::get, Names::of);
+        ObjectLookup<Network> lookup = new ObjectLookup<>(this::get, Names::of);
         return new ObjectRemover(force)
                 .removeEach(
                         confirmIngressRemoval(
                                 ifExists.select(references, reference -> lookup.exists(reference, session)), session),
-                        control.networks()::remove);
+                        reference -> configs.find(reference).ifPresentOrElse(configs::remove, () -> control.networks()
+                                .remove(reference)));
+    }
+
+    private Network get(String reference) {
+        return configs.find(reference).orElseGet(() -> control.networks().get(reference));
     }
 
     /** Returns the references to remove, without any ingress network whose removal the user does not confirm. */
@@ -84,7 +91,7 @@ public final class NetworkRm implements ShellCommand {
 
     private boolean isIngress(String reference) {
         try {
-            return control.networks().get(reference).getSpec().getIngress();
+            return get(reference).getSpec().getIngress();
         } catch (SkepException e) {
             if (e.code().equals(ErrorCodes.NOT_FOUND) || e.code().equals("AMBIGUOUS")) {
                 // The removal reports the error.

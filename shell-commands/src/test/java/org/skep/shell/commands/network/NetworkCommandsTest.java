@@ -18,6 +18,7 @@ import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.reach.NetworkPath;
 import org.skep.shell.commands.testing.CommandRunner;
+import org.skep.shell.commands.testing.FakeConfigNetworks;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.Fakes;
@@ -29,7 +30,7 @@ class NetworkCommandsTest {
     private final FakeSession session = new FakeSession();
 
     private void create(String... words) {
-        CommandRunner.run(new NetworkCreate(control, List.of()), session, words);
+        CommandRunner.run(new NetworkCreate(control, new FakeConfigNetworks(), List.of()), session, words);
     }
 
     @Test
@@ -83,31 +84,43 @@ class NetworkCommandsTest {
                                 .putLabels("com.docker.swarm.predefined", "true"))
                         .setDriverConfig(Driver.newBuilder().setName("bridge")))
                 .build());
-        assertThat(CommandRunner.print(CommandRunner.run(new NetworkLs(control), session)))
+        assertThat(CommandRunner.print(CommandRunner.run(new NetworkLs(control, new FakeConfigNetworks()), session)))
                 .isEqualTo("""
                         NETWORK ID  NAME    DRIVER   SCOPE
-                        netback     back    bridge   local
+                        netback     back    bridge   swarm
                         predefined  bridge  bridge   local
                         netfront    front   overlay  swarm""");
         assertThat(CommandRunner.print(CommandRunner.run(
-                        new NetworkLs(control), session, "-q", "-f", "type=custom", "-f", "driver=overlay")))
+                        new NetworkLs(control, new FakeConfigNetworks()),
+                        session,
+                        "-q",
+                        "-f",
+                        "type=custom",
+                        "-f",
+                        "driver=overlay")))
                 .isEqualTo("netfront");
-        assertThat(CommandRunner.print(CommandRunner.run(new NetworkLs(control), session, "-qf", "name=^front$")))
+        assertThat(CommandRunner.print(CommandRunner.run(
+                        new NetworkLs(control, new FakeConfigNetworks()), session, "-qf", "name=^front$")))
                 .isEqualTo("netfront");
-        assertThat(CommandRunner.print(CommandRunner.run(new NetworkLs(control), session, "-qf", "name=^ron")))
+        assertThat(CommandRunner.print(CommandRunner.run(
+                        new NetworkLs(control, new FakeConfigNetworks()), session, "-qf", "name=^ron")))
                 .isEmpty();
-        assertThatThrownBy(() -> CommandRunner.run(new NetworkLs(control), session, "-qf", "name=["))
+        assertThatThrownBy(() ->
+                        CommandRunner.run(new NetworkLs(control, new FakeConfigNetworks()), session, "-qf", "name=["))
                 .isInstanceOf(ParameterException.class)
                 .hasMessageContaining("'[' is not a regular expression");
-        Outcome.Objects inspected = (Outcome.Objects) CommandRunner.run(new NetworkInspect(control), session, "back");
+        Outcome.Objects inspected = (Outcome.Objects)
+                CommandRunner.run(new NetworkInspect(control, new FakeConfigNetworks()), session, "back");
         assertThat(inspected.objects().get(0))
                 .containsEntry("Name", "back")
                 .containsEntry("Id", "netback")
                 .containsEntry("Driver", "bridge")
-                .containsEntry("Scope", "local");
-        assertThat(CommandRunner.print(CommandRunner.run(new NetworkRm(control), session, "back", "gone")))
+                .containsEntry("Scope", "swarm");
+        assertThat(CommandRunner.print(
+                        CommandRunner.run(new NetworkRm(control, new FakeConfigNetworks()), session, "back", "gone")))
                 .isEqualTo("back\nError: no such network: gone");
-        assertThat(CommandRunner.print(CommandRunner.run(new NetworkRm(control), session, "-f", "gone")))
+        assertThat(CommandRunner.print(
+                        CommandRunner.run(new NetworkRm(control, new FakeConfigNetworks()), session, "-f", "gone")))
                 .isEmpty();
     }
 
@@ -140,7 +153,8 @@ class NetworkCommandsTest {
     void removeWaitsForStoppingTasks() {
         create("front");
         control.networksInUseBriefly.add("front");
-        assertThat(CommandRunner.print(CommandRunner.run(new NetworkRm(control), session, "front")))
+        assertThat(CommandRunner.print(
+                        CommandRunner.run(new NetworkRm(control, new FakeConfigNetworks()), session, "front")))
                 .isEqualTo("front");
         assertThat(control.networks).isEmpty();
     }
@@ -230,7 +244,7 @@ class NetworkCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--config-only", "--config-from=x", "--ipam-driver=x", "--ipam-opt=a=b", "--ipv4=false"})
+    @ValueSource(strings = {"--ipam-driver=x", "--ipam-opt=a=b", "--ipv4=false"})
     void rejectsUnsupportedFlags(String flag) {
         assertThatThrownBy(() -> create(flag, "front")).hasMessage(flag.split("=")[0] + " isn't supported yet");
     }
@@ -245,5 +259,21 @@ class NetworkCommandsTest {
         assertThatThrownBy(() -> create("--aux-address", "a=10.0.0.1", "x")).hasMessageContaining("needs a --subnet");
         assertThatThrownBy(() -> create("-o", "=v", "x")).hasMessageContaining("the key is missing");
         assertThatThrownBy(() -> create(new String[0])).hasMessageContaining("NETWORK");
+    }
+
+    @Test
+    void configurationStaysOnThisHost() {
+        ConfigNetworks configs = new FakeConfigNetworks();
+        CommandRunner.run(new NetworkCreate(control, configs, List.of()), session, "--config-only", "eth");
+        create("-d", "macvlan", "--config-from", "eth", "lan");
+
+        assertThat(control.networks)
+                .extracting(network -> network.getSpec().getNetwork())
+                .containsExactly("eth");
+        assertThat(CommandRunner.print(CommandRunner.run(new NetworkLs(control, configs), session)))
+                .containsPattern("eth +null +local")
+                .containsPattern("lan +macvlan +swarm");
+        CommandRunner.run(new NetworkRm(control, configs), session, "eth");
+        assertThat(configs.list()).isEmpty();
     }
 }

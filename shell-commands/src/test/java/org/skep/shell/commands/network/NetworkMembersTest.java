@@ -17,6 +17,7 @@ import org.skep.protocol.Service;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
 import org.skep.shell.commands.testing.CommandRunner;
+import org.skep.shell.commands.testing.FakeConfigNetworks;
 import org.skep.shell.commands.testing.FakeControl;
 import org.skep.shell.commands.testing.FakeSession;
 import org.skep.shell.commands.testing.Fakes;
@@ -70,8 +71,8 @@ class NetworkMembersTest {
 
     private Map<?, ?> inspect(Network.Builder network, String... words) {
         control.networks.add(network.setSpansSwarm(true).build());
-        Outcome.Objects found =
-                (Outcome.Objects) CommandRunner.run(new NetworkInspect(control), new FakeSession(), words);
+        Outcome.Objects found = (Outcome.Objects)
+                CommandRunner.run(new NetworkInspect(control, new FakeConfigNetworks()), new FakeSession(), words);
         return (Map<?, ?>) found.objects().get(0);
     }
 

@@ -28,6 +28,7 @@ import org.skep.control.plugin.ServiceOptions;
 import org.skep.images.SwarmImages;
 import org.skep.shell.budget.ResponseBudget;
 import org.skep.shell.commands.completion.StrategyNames;
+import org.skep.shell.commands.network.ConfigNetworks;
 import org.skep.shell.feature.Features;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
@@ -175,6 +176,9 @@ public abstract class CommandTable {
     protected Object fakeDependency(Class<?> type) {
         if (type == Control.class) {
             return new FakeControl();
+        }
+        if (type == ConfigNetworks.class) {
+            return new FakeConfigNetworks();
         }
         if (type == SwarmBundles.class) {
             return new FakeControl().plugins;

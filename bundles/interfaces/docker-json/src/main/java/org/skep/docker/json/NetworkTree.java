@@ -1,6 +1,9 @@
 package org.skep.docker.json;
 
+import java.time.OffsetDateTime;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.network.PredefinedNetworks;
@@ -9,6 +12,7 @@ import org.skep.protocol.IPAMConfig.AddressFamily;
 import org.skep.protocol.IPAMOptions;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
+import org.skep.protocol.Times;
 
 /** Converts networks to and from Docker API JSON. */
 public final class NetworkTree {
@@ -33,9 +37,7 @@ public final class NetworkTree {
             .requestOnly("EnableIPv6", Form.SWITCH, NetworkSpec.Builder::setIpv6Enabled)
             .requestOnly("Internal", Form.SWITCH, NetworkSpec.Builder::setInternal)
             .requestOnly("Attachable", Form.SWITCH, NetworkSpec.Builder::setAttachable)
-            .requestOnly("Ingress", Form.SWITCH, NetworkSpec.Builder::setIngress)
-            .unsupported("ConfigOnly")
-            .unsupported("ConfigFrom");
+            .requestOnly("Ingress", Form.SWITCH, NetworkSpec.Builder::setIngress);
 
     private NetworkTree() {}
 
@@ -52,8 +54,12 @@ public final class NetworkTree {
                 .put("Internal", network.getSpec().getInternal())
                 .put("Attachable", network.getSpec().getAttachable())
                 .put("Ingress", network.getSpec().getIngress())
-                .put("ConfigFrom", new Tree().put("Network", "").build())
-                .put("ConfigOnly", false)
+                .put(
+                        "ConfigFrom",
+                        new Tree()
+                                .put("Network", network.getSpec().getNetwork())
+                                .build())
+                .put("ConfigOnly", isConfigOnly(network))
                 .put("Containers", Map.of())
                 .put("Options", Tree.sorted(options(network)))
                 .put("Labels", Tree.sorted(network.getSpec().getAnnotations().getLabelsMap()));
@@ -81,6 +87,7 @@ public final class NetworkTree {
                 .some("Internal", spec.getInternal())
                 .some("Attachable", spec.getAttachable())
                 .some("Ingress", spec.getIngress())
+                .has(spec.hasNetwork(), "ConfigFrom", spec.getNetwork(), name -> Map.of("Network", name))
                 .has(spec.hasIpam(), "IPAMOptions", spec.getIpam(), NetworkTree::swarmKitIpam)
                 // Docker reports this scope for every network of a task, also for bridges.
                 .put("Scope", "swarm")
@@ -107,11 +114,49 @@ public final class NetworkTree {
         json.get("EnableIPv4").filter(on -> !on.flag()).ifPresent(off -> {
             throw SkepException.user(ErrorCodes.NOT_SUPPORTED, "a network without IPv4 is not supported yet", "");
         });
+        json.get("ConfigOnly").filter(JsonValue::flag).ifPresent(on -> {
+            throw SkepException.user(
+                    ErrorCodes.NOT_SUPPORTED,
+                    "ConfigOnly is not supported for a network of the swarm",
+                    "omit the scope and the driver");
+        });
+        return read(json);
+    }
+
+    /** Parses a network in a response of the engine. */
+    public static Network ofEngine(JsonValue json) {
+        Network.Builder network =
+                Network.newBuilder().setId(json.get("Id").orElseThrow().text()).setSpec(read(json));
+        json.get("Created")
+                .map(created -> OffsetDateTime.parse(created.text()).toInstant())
+                .ifPresent(created -> network.getMetaBuilder().setCreatedAt(Times.timestamp(created)));
+        return network.build();
+    }
+
+    /** Returns the request that creates a configuration network in the engine. */
+    public static Map<String, Object> configRequest(NetworkSpec spec) {
+        Map<String, Object> request =
+                new HashMap<>(of(Network.newBuilder().setSpec(spec).build()).build());
+        request.keySet().retainAll(Set.of("Name", "Labels", "Options", "IPAM", "EnableIPv6"));
+        request.put("ConfigOnly", true);
+        request.put("CheckDuplicate", true);
+        return request;
+    }
+
+    private static boolean isConfigOnly(Network network) {
+        return driver(network).equals("null") && !builtin(network);
+    }
+
+    private static NetworkSpec read(JsonValue json) {
         NetworkSpec.Builder spec = CREATE_REQUEST.read(json).toBuilder();
         json.get("IPAM")
                 .map(NetworkTree::ipam)
                 .filter(ipam -> !ipam.equals(IPAMOptions.getDefaultInstance()))
                 .ifPresent(spec::setIpam);
+        json.at("ConfigFrom.Network")
+                .map(JsonValue::text)
+                .filter(name -> !name.isEmpty())
+                .ifPresent(spec::setNetwork);
         return spec.build();
     }
 
@@ -129,9 +174,9 @@ public final class NetworkTree {
         return ipam.build();
     }
 
-    /** Returns "swarm" for a network that spans all hosts, and "local" if each host has a separate instance. */
+    /** As in Docker, the scope says whether the swarm manages the network, and not whether traffic spans hosts. */
     public static String scope(Network network) {
-        return network.getSpansSwarm() ? "swarm" : "local";
+        return builtin(network) || isConfigOnly(network) ? "local" : "swarm";
     }
 
     /** Returns whether the network is predefined, such as {@code bridge} or {@code host}. */

@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkMap;
 import org.skep.api.network.NetworkMap.Attachment;
+import org.skep.api.network.NetworkOptions;
 import org.skep.api.network.SwarmNetworks;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.protocol.Assignment;
@@ -31,6 +32,9 @@ public final class NetworkMapper {
         Map<String, String> options =
                 new HashMap<>(network.getSpec().getDriverConfig().getOptionsMap());
         options.putAll(network.getDriverState().getOptionsMap());
+        if (network.getSpec().hasNetwork()) {
+            options.put(NetworkOptions.CONFIG_FROM, network.getSpec().getNetwork());
+        }
         List<NetworkDescription.Subnet> subnets = new ArrayList<>();
         for (IPAMConfig config : network.getIpam().getConfigsList()) {
             subnets.add(new NetworkDescription.Subnet(config.getSubnet(), config.getRange(), config.getGateway()));

@@ -193,8 +193,10 @@ public record NetworkEndpoints(
             call.respond(201, Map.of("Id", network.getId(), "Warning", ""));
         } else {
             // This call only checks that the user may create such a network. The engine creates the network.
+            // A configuration selects the host's interface for a macvlan network.
+            boolean configOnly = json.get("ConfigOnly").map(JsonValue::flag).orElse(false);
             control.hostAccess()
-                    .createNetwork(json.get("Name").map(JsonValue::text).orElse(""), driver);
+                    .createNetwork(json.get("Name").map(JsonValue::text).orElse(""), configOnly ? "macvlan" : driver);
             call.respond(
                     201,
                     engine.send("POST", "/networks/create", withAuthorizedDriver(json, driver))

@@ -27,7 +27,7 @@ final class NetworkValidator {
             throw invalid("an ingress network cannot be attachable", "");
         }
         if (spec.hasNetwork()) {
-            throw ControlErrors.notSupported("copying another network's configuration (--config-from)", "");
+            NameValidator.checkFileLike("configuration network", spec.getNetwork());
         }
         String ipam = spec.getIpam().getDriver().getName();
         if (!ipam.isEmpty() && !ipam.equals(DEFAULT_IPAM)) {

@@ -1,0 +1,216 @@
+package org.skep.network;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.CreateNetworkCmd;
+import com.github.dockerjava.api.exception.ConflictException;
+import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.Network;
+import com.github.dockerjava.api.model.Network.Ipam;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.network.EngineNetworks;
+import org.skep.api.network.NetworkDescription;
+import org.skep.api.network.NetworkOptions;
+import org.skep.api.node.SwarmMembership;
+import org.skep.api.runtime.RuntimeDriver;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates the engine's network for the first task that needs the network, and removes the network after the last. */
+@Component(service = {EngineNetworks.class, DockerNetworks.class})
+public final class DockerNetworks implements EngineNetworks {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DockerNetworks.class);
+
+    private static final String NODE_LABEL = "org.skep.node";
+    private static final String NETWORK_LABEL = "org.skep.network";
+    private static final Pattern JSON_MESSAGE_FIELD = Pattern.compile("\"message\":\"((?:[^\"\\\\]|\\\\.)*)\"");
+
+    private final DockerClient engine;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile SwarmMembership membership;
+
+    @Activate
+    public DockerNetworks(@Reference DockerClient engine) {
+        this.engine = engine;
+    }
+
+    DockerNetworks(DockerClient engine, SwarmMembership membership) {
+        this(engine);
+        this.membership = membership;
+    }
+
+    @Override
+    public String ensure(NetworkDescription network, String driver) throws InterruptedException {
+        try {
+            if (findOwned(network).isEmpty()) {
+                create(network, command(network, driver));
+            }
+            return network.name();
+        } catch (RuntimeException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            throw toSkepException(network, e);
+        }
+    }
+
+    @Override
+    public void release(NetworkDescription network) {
+
+        boolean interrupted = false;
+        try {
+            while (!tryRelease(network)) {
+                interrupted |= Thread.interrupted();
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Returns false if interrupted. The caller must then retry, because nothing else would release the network. */
+    private boolean tryRelease(NetworkDescription network) {
+        try {
+            findOwned(network).ifPresent(found -> {
+                if (!remove(found.getId())) {
+                    LOG.info("Keeping network {} on this node: a container is still connected to it", network.name());
+                }
+            });
+            return true;
+        } catch (RuntimeException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+            throw toSkepException(network, e);
+        }
+    }
+
+    private void create(NetworkDescription network, CreateNetworkCmd command) {
+        try {
+            command.exec();
+        } catch (ConflictException e) {
+            // A network with this name exists. Keep a network that a concurrent call created, replace a network that is
+            // left over from a removed swarm network, and fail for any other network.
+            Network existing =
+                    engine.inspectNetworkCmd().withNetworkId(network.name()).exec();
+            if (isOwned(existing, network)) {
+                return;
+            }
+            if (!nodeId().equals(existing.getLabels().get(NODE_LABEL)) || !remove(existing.getId())) {
+                throw SkepException.state(
+                        "NETWORK_NAME_TAKEN",
+                        "the Docker Engine already has a different network named " + network.name(),
+                        "remove that network from the engine, or use another network name");
+            }
+            command.exec();
+        }
+        LOG.info("Created network {}", network.name());
+    }
+
+    private CreateNetworkCmd command(NetworkDescription network, String driver) {
+        Map<String, String> labels = new HashMap<>(network.labels());
+        labels.put(NODE_LABEL, nodeId());
+        labels.put(NETWORK_LABEL, network.id());
+        CreateNetworkCmd command = engine.createNetworkCmd()
+                .withName(network.name())
+                .withCheckDuplicate(true)
+                .withDriver(driver)
+                .withOptions(network.options())
+                .withInternal(network.internal())
+                .withEnableIpv6(network.ipv6())
+                .withLabels(labels);
+        if (!network.subnets().isEmpty()) {
+            command.withIpam(new Ipam()
+                    .withConfig(
+                            network.subnets().stream().map(DockerNetworks::pool).toList()));
+        }
+        String config = network.options().get(NetworkOptions.CONFIG_FROM);
+        return config == null ? command : ConfigOnlyNetwork.read(engine, config).applyTo(command);
+    }
+
+    private static Ipam.Config pool(NetworkDescription.Subnet subnet) {
+        Ipam.Config pool = new Ipam.Config().withSubnet(subnet.cidr());
+        if (!subnet.range().isEmpty()) {
+            pool.withIpRange(subnet.range());
+        }
+        if (!subnet.gateway().isEmpty()) {
+            pool.withGateway(subnet.gateway());
+        }
+        return pool;
+    }
+
+    private Optional<Network> findOwned(NetworkDescription network) {
+        return engine
+                .listNetworksCmd()
+                .withFilter("label", List.of(NETWORK_LABEL + "=" + network.id(), NODE_LABEL + "=" + nodeId()))
+                .exec()
+                .stream()
+                .filter(found -> found.getName().equals(network.name()))
+                .findFirst();
+    }
+
+    private boolean isOwned(Network found, NetworkDescription network) {
+        return network.id().equals(found.getLabels().get(NETWORK_LABEL))
+                && nodeId().equals(found.getLabels().get(NODE_LABEL));
+    }
+
+    /** Returns false if the network is in use. */
+    private boolean remove(String id) {
+        try {
+            engine.removeNetworkCmd(id).exec();
+            return true;
+        } catch (NotFoundException e) {
+            return true;
+        } catch (DockerException e) {
+            LOG.debug("Network {} is in use", id, e);
+            return false;
+        }
+    }
+
+    private String nodeId() {
+        SwarmMembership current = membership;
+        if (current == null) {
+            throw SkepException.state(ErrorCodes.NOT_IN_SWARM, "this node is not in a swarm", "");
+        }
+        return current.nodeId();
+    }
+
+    /** Converts the failure of an engine call to a one-line error. */
+    static SkepException toSkepException(NetworkDescription network, RuntimeException failure) {
+        if (failure instanceof SkepException skep) {
+            return skep;
+        }
+        String prefix = "network " + network.name() + ": ";
+        if (failure.getCause() instanceof IOException cause) {
+            return SkepException.external(
+                    RuntimeDriver.UNAVAILABLE,
+                    prefix + "the Docker Engine is unreachable: " + describe(cause),
+                    "",
+                    failure);
+        }
+        return SkepException.external("NETWORK_REFUSED", prefix + describe(failure), "", failure);
+    }
+
+    private static String describe(Throwable failure) {
+        String text = failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
+        Matcher message = JSON_MESSAGE_FIELD.matcher(text);
+        String detail = message.find() ? message.group(1).replaceAll("\\\\(.)", "$1") : text;
+        return detail.strip().replaceAll("\\s+", " ");
+    }
+}

@@ -1,0 +1,102 @@
+package org.skep.shell.commands.network;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.node.EngineAddress;
+import org.skep.api.node.NodeConfig;
+import org.skep.control.Control;
+import org.skep.docker.json.JsonReader;
+import org.skep.docker.json.JsonValue;
+import org.skep.docker.json.NetworkTree;
+import org.skep.http.client.EngineCall;
+import org.skep.protocol.Network;
+import org.skep.protocol.NetworkSpec;
+import org.skep.template.Json;
+
+/** Stores configuration networks in this host's Docker Engine, where Docker's client also creates them. */
+@Component
+public final class EngineConfigNetworks implements ConfigNetworks {
+
+    /** The commands for the swarm's networks must also work while the engine hangs. */
+    private static final Duration LIST_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Control control;
+    private final NodeConfig config;
+
+    @Activate
+    public EngineConfigNetworks(@Reference Control control, @Reference NodeConfig config) {
+        this.control = control;
+        this.config = config;
+    }
+
+    @Override
+    public List<Network> list() {
+        if (control.scope().isLimited()) {
+            return List.of();
+        }
+        try {
+            return JsonReader.read(send("GET", "/networks", "", LIST_TIMEOUT)).list(json -> json).stream()
+                    .filter(json -> json.get("ConfigOnly").map(JsonValue::flag).orElse(false))
+                    .map(NetworkTree::ofEngine)
+                    .toList();
+        } catch (SkepException e) {
+            return List.of();
+        }
+    }
+
+    @Override
+    public String create(NetworkSpec spec) {
+        authorize(spec);
+        String request = Json.compact(NetworkTree.configRequest(spec));
+        return JsonReader.read(send("POST", "/networks/create", request, CHANGE_TIMEOUT))
+                .get("Id")
+                .orElseThrow()
+                .text();
+    }
+
+    @Override
+    public void remove(Network network) {
+        authorize(network.getSpec());
+        send("DELETE", "/networks/" + network.getId(), "", CHANGE_TIMEOUT);
+    }
+
+    private void authorize(NetworkSpec spec) {
+        if (control.scope().isLimited()) {
+            throw SkepException.user(
+                    ErrorCodes.NOT_SUPPORTED,
+                    "a user who is limited to stacks cannot use --config-only",
+                    "ask an admin");
+        }
+        control.hostAccess().createNetwork(spec.getAnnotations().getName(), "macvlan");
+    }
+
+    private byte[] send(String method, String target, String body, Duration timeout) {
+        if (config.runtime() == NodeConfig.RuntimeChoice.PROCESS) {
+            throw SkepException.state("NO_ENGINE", "a configuration network requires the Docker runtime", "");
+        }
+        try {
+            EngineCall.Response response = new EngineCall(EngineAddress.of(config), timeout)
+                    .send(method, target, body.getBytes(StandardCharsets.UTF_8));
+            if (!response.isSuccess()) {
+                String reason = JsonReader.read(response.body())
+                        .get("message")
+                        .map(JsonValue::text)
+                        .orElse("");
+                throw SkepException.external(
+                        "NETWORK_REFUSED", "the Docker Engine reports: " + reason.replace('\n', ' '), "", null);
+            }
+            return response.body();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw SkepException.state(ErrorCodes.INTERRUPTED, "interrupted while waiting for the Docker Engine", "");
+        }
+    }
+}
