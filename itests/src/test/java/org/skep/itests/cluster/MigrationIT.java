@@ -100,6 +100,12 @@ class MigrationIT {
     private static void move(MigratingStack stack, String options) {
         assertThat(stack.migrate(options).expectSuccess()).contains("DOWNTIME").contains(MigratingStack.SERVICES);
         stack.assertWorking();
+        for (VirtualHost host : hosts.all()) {
+            String container = docker(host, "ps", "-q", "--filter", "name=shop_web");
+            assertThat(docker(host, "exec", container, "ip", "addr"))
+                    .as("the macvlan address")
+                    .contains("inet 192.0.2.");
+        }
     }
 
     private void assertIngressWorks() {

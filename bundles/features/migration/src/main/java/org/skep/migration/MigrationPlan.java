@@ -36,7 +36,7 @@ record MigrationPlan(
                 .formatted(
                         source.nodes().size(),
                         source.migratedServices().size(),
-                        source.overlayNetworks().size(),
+                        source.migratedNetworks().size(),
                         objects.getVolumesCount(),
                         source.secrets().size(),
                         source.configs().size());

@@ -22,7 +22,7 @@ record MigrationPlanner(MigrationContext context, SwarmModeState source, int por
         Map<String, Node> nodes = new NodeMatcher(context.control(), source, port, findings).match();
         NodeEngines engines = context.engines(
                 new MigrationPlan(source, PlanBuilder.ids(nodes), Map.of(), MigrationObjects.getDefaultInstance()));
-        engines.refuseStandaloneContainers(source.overlayNames(), findings);
+        engines.refuseStandaloneContainers(source.migratedNetworkNames(), findings);
         new AnonymousVolumeCheck(source, context.discardAnonymousVolumes(), findings).checkCutOver(engines);
         List<Cidr> routes = nodes.values().stream()
                 .flatMap(node -> node.getDescription().getNetworking().getSubnetsList().stream())

@@ -28,7 +28,7 @@ record PlanBuilder(SwarmModeState source, Findings findings) {
         SpecConverter converter = new SpecConverter(source, nodes, findings);
         VolumePlanner volumes = new VolumePlanner(source, nodes, engineVolumes, findings);
         MigrationObjects.Builder objects = MigrationObjects.newBuilder();
-        for (JsonValue network : source.overlayNetworks()) {
+        for (JsonValue network : source.migratedNetworks()) {
             findings.attempt(
                     "network " + text(network, "Name"), () -> objects.addNetworks(converter.convert(network, taken)));
         }

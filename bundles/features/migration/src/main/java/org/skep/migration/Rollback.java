@@ -13,7 +13,7 @@ import org.skep.protocol.control.MigrationWrite;
 
 /** Moves the services back to swarm mode, with the data that they wrote in Skep. */
 record Rollback(MigrationContext context) {
-    private static final String SKEP_OVERLAY_LABEL = "org.skep.vni";
+    private static final String SKEP_NETWORK_LABEL = "org.skep.network";
 
     /** Runs all checks and prints their findings. Returns the changes that the rollback discards. */
     List<String> check() throws InterruptedException {
@@ -78,7 +78,7 @@ record Rollback(MigrationContext context) {
         Poller poller = context.poller();
         NodeEngines engines = context.engines(context.plan());
         poller.await("stop the tasks of Skep", Poller.TASK_TIMEOUT, () -> remainingTasks(engines));
-        Set<String> names = context.plan().source().overlayNames();
+        Set<String> names = context.plan().source().migratedNetworkNames();
         poller.retry("remove the networks of Skep", () -> control.networks().list().stream()
                 .filter(network ->
                         names.contains(network.getSpec().getAnnotations().getName()))
@@ -88,7 +88,7 @@ record Rollback(MigrationContext context) {
                 "remove the networks of Skep",
                 Poller.TASK_TIMEOUT,
                 () -> engines.remainingNetworks(network -> names.contains(text(network, "Name"))
-                        && labels(network, "Labels").containsKey(SKEP_OVERLAY_LABEL)));
+                        && labels(network, "Labels").containsKey(SKEP_NETWORK_LABEL)));
         // The locations are final only now, because a move may have completed since the first check.
         Findings findings = new Findings();
         RollbackPlanner planner = new RollbackPlanner(context, findings);

@@ -48,7 +48,7 @@ record RollbackPlanner(MigrationContext context, Findings findings) {
                 new LinkedHashMap<>(context.engines(plan).hostnames());
         hostnames.keySet().retainAll(ready);
         NodeEngines engines = new NodeEngines(context.control(), hostnames);
-        engines.refuseStandaloneContainers(plan.source().overlayNames(), findings);
+        engines.refuseStandaloneContainers(plan.source().migratedNetworkNames(), findings);
         if (context.journal().phase().runsInSkep()) {
             new AnonymousVolumeCheck(plan.source(), context.discardAnonymousVolumes(), findings)
                     .checkRollback(engines, plan.serviceNames());
@@ -107,7 +107,7 @@ record RollbackPlanner(MigrationContext context, Findings findings) {
 
     /** A service that stays in Skep would keep a network from being replaced, or be a second writer of a volume. */
     private void checkOtherServices() {
-        Set<String> overlayNames = context.plan().source().overlayNames();
+        Set<String> migratedNetworkNames = context.plan().source().migratedNetworkNames();
         Map<String, String> networks = new HashMap<>();
         for (Network network : context.control().networks().list()) {
             networks.put(network.getId(), network.getSpec().getAnnotations().getName());
@@ -120,7 +120,7 @@ record RollbackPlanner(MigrationContext context, Findings findings) {
             Stream.concat(
                             service.getSpec().getTask().getNetworksList().stream()
                                     .map(attachment -> networks.getOrDefault(attachment.getTarget(), ""))
-                                    .filter(overlayNames::contains)
+                                    .filter(migratedNetworkNames::contains)
                                     .map(network -> "network " + network),
                             SlotVolumes.named(service.getSpec()).stream()
                                     .map(Mount::getSource)

@@ -46,12 +46,15 @@ record SwarmModeChecks(SwarmModeState source, Findings findings) {
             if (labels(network, "Options").containsKey(NetworkOptions.ENCRYPTED)) {
                 findings.warn("network " + name + " is encrypted; Skep keeps its own ingress network and its settings");
             }
-        } else if (!driver.equals("overlay") && !PredefinedNetworks.NAMES.contains(name)) {
+        } else if (!driver.equals("overlay")
+                && !SwarmModeState.isLan(network)
+                && !PredefinedNetworks.NAMES.contains(name)) {
             boolean used = source.migratedServices().stream()
                     .anyMatch(service -> service.networkIds().contains(text(network, "Id")));
             if (used) {
                 findings.refuse(
-                        "network " + name + " has the driver " + driver + ", and only overlay networks are migrated",
+                        "network " + name + " has the driver " + driver + ", and only overlay networks are migrated"
+                                + ", as well as macvlan and ipvlan networks with --config-from",
                         "detach the services from the network");
             } else {
                 findings.warn("network " + name + " has the driver " + driver + ", and is left out");

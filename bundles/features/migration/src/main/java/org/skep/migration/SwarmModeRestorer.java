@@ -149,7 +149,7 @@ final class SwarmModeRestorer {
             Set<String> existing = client.networks().stream()
                     .map(network -> text(network, "Name"))
                     .collect(Collectors.toSet());
-            for (JsonValue network : source.overlayNetworks()) {
+            for (JsonValue network : source.migratedNetworks()) {
                 if (!existing.contains(text(network, "Name"))) {
                     client.post("/networks/create", SwarmModeState.createRequest(network));
                 }
@@ -203,7 +203,7 @@ final class SwarmModeRestorer {
 
     /** Returns the original specification with the current IDs of its networks, secrets and configs. */
     private Map<String, Object> spec(SwarmModeState now, SwarmModeService service) {
-        Map<String, Object> spec = service.specWithNetworks(id -> now.overlayNetworks().stream()
+        Map<String, Object> spec = service.specWithNetworks(id -> now.migratedNetworks().stream()
                 .filter(network -> text(network, "Name").equals(source.networkName(id)))
                 .map(network -> text(network, "Id"))
                 .findFirst()

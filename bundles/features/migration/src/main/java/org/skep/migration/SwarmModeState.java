@@ -162,7 +162,7 @@ record SwarmModeState(JsonValue json) {
     /** Includes services that are left out, if they would prevent the removal of a network. */
     List<SwarmModeService> servicesToPark() {
         Set<String> ids =
-                overlayNetworks().stream().map(network -> text(network, "Id")).collect(Collectors.toSet());
+                migratedNetworks().stream().map(network -> text(network, "Id")).collect(Collectors.toSet());
         return services().stream()
                 .filter(service ->
                         !service.isLeftOut() || service.networkIds().stream().anyMatch(ids::contains))
@@ -173,15 +173,25 @@ record SwarmModeState(JsonValue json) {
         return list(json, "Networks");
     }
 
-    /** Returns the networks that are migrated. */
+    List<JsonValue> migratedNetworks() {
+        return Stream.concat(overlayNetworks().stream(), networks().stream().filter(SwarmModeState::isLan))
+                .toList();
+    }
+
+    /** The configuration networks stay in the engines, where Skep reads them too. */
+    static boolean isLan(JsonValue network) {
+        return text(network, "Driver").matches("macvlan|ipvlan")
+                && !text(network, "ConfigFrom.Network").isEmpty();
+    }
+
     List<JsonValue> overlayNetworks() {
         return networks().stream()
                 .filter(network -> text(network, "Driver").equals("overlay") && !flag(network, "Ingress"))
                 .toList();
     }
 
-    Set<String> overlayNames() {
-        return overlayNetworks().stream().map(network -> text(network, "Name")).collect(Collectors.toSet());
+    Set<String> migratedNetworkNames() {
+        return migratedNetworks().stream().map(network -> text(network, "Name")).collect(Collectors.toSet());
     }
 
     String networkName(String id) {
@@ -189,14 +199,21 @@ record SwarmModeState(JsonValue json) {
     }
 
     static List<Cidr> subnets(JsonValue network) {
-        return list(network, "IPAM.Config").stream()
-                .flatMap(config -> Cidr.parse(text(config, "Subnet")).stream())
-                .toList();
+        return isLan(network)
+                ? List.of()
+                : list(network, "IPAM.Config").stream()
+                        .flatMap(config -> Cidr.parse(text(config, "Subnet")).stream())
+                        .toList();
     }
 
     /** Returns the request that creates the network. Each swarm assigns its own VXLAN IDs. */
     static Map<String, Object> createRequest(JsonValue network) {
         Map<String, Object> request = copy(network);
+        if (isLan(network)) {
+            request.keySet()
+                    .retainAll(Set.of("Name", "Driver", "Scope", "ConfigFrom", "Internal", "Attachable", "Labels"));
+            return request;
+        }
         request.keySet()
                 .retainAll(
                         Set.of("Name", "Driver", "EnableIPv6", "IPAM", "Internal", "Attachable", "Labels", "Options"));

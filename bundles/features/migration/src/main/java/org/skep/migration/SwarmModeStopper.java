@@ -87,7 +87,7 @@ record SwarmModeStopper(MigrationContext context) {
 
     /** Skep's networks need the same names on each engine. */
     void removeNetworks() throws InterruptedException {
-        Set<String> names = context.plan().source().overlayNames();
+        Set<String> names = context.plan().source().migratedNetworkNames();
         context.poller().retry("remove the networks of swarm mode", () -> {
             for (JsonValue network : context.swarmMode().networks()) {
                 if (names.contains(text(network, "Name"))) {

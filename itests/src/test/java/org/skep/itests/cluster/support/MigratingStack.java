@@ -48,7 +48,7 @@ public final class MigratingStack implements AutoCloseable {
               web:
                 image: web:v1
                 environment: {A: "1", A1: "2"}
-                networks: {back: {aliases: [www]}}
+                networks: {back: {aliases: [www]}, lan: {}}
                 deploy:
                   mode: global
                   endpoint_mode: dnsrr
@@ -58,7 +58,7 @@ public final class MigratingStack implements AutoCloseable {
                 image: web:v2
                 ports: ["8080:80"]
                 deploy: {replicas: 2, update_config: {parallelism: 0}}
-            networks: {back: {driver: overlay, attachable: true}}
+            networks: {back: {driver: overlay, attachable: true}, lan: {external: true}}
             volumes: {data: {}}
             secrets: {pw: {file: ./pw.bin}}
             configs: {start: {file: ./start-db}}
@@ -111,6 +111,21 @@ public final class MigratingStack implements AutoCloseable {
 
     private void deploy() throws IOException {
         addDiskLabel(dataHost);
+        for (VirtualHost host : hosts.all()) {
+            docker(
+                    host,
+                    "network",
+                    "create",
+                    "--config-only",
+                    "-o",
+                    "parent=eth0",
+                    "--subnet",
+                    "192.0.2.0/24",
+                    "--ip-range",
+                    "192.0.2." + 16 * host.number() + "/28",
+                    "eth");
+        }
+        docker(manager, "network", "create", "-d", "macvlan", "--scope", "swarm", "--config-from", "eth", "lan");
         Files.writeString(composeFile(), STACK);
         Files.writeString(composeFile().resolveSibling("start-db"), START_DATABASE);
         Files.writeString(composeFile().resolveSibling("pw.bin"), PASSWORD);
