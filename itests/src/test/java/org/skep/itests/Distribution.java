@@ -144,7 +144,7 @@ public record Distribution(Path home) {
     }
 
     /** Returns all bundles of the distribution, ordered by start level. */
-    List<Path> bundles() {
+    public List<Path> bundles() {
         try (Stream<Path> files = Files.walk(home.resolve("bundles"))) {
             return files.filter(f -> f.toString().endsWith(".jar")).sorted().toList();
         } catch (IOException e) {

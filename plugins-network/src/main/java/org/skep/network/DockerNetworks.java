@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,13 +37,19 @@ public final class DockerNetworks implements EngineNetworks {
     private static final Logger LOG = LoggerFactory.getLogger(DockerNetworks.class);
 
     private static final String NODE_LABEL = "org.skep.node";
-    private static final String NETWORK_LABEL = "org.skep.network";
+    static final String NETWORK_LABEL = "org.skep.network";
+
+    /** Marks a network that stays after its last task. */
+    static final String STANDALONE_LABEL = "org.skep.standalone";
+
     private static final Pattern JSON_MESSAGE_FIELD = Pattern.compile("\"message\":\"((?:[^\"\\\\]|\\\\.)*)\"");
 
     private final DockerClient engine;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile SwarmMembership membership;
+
+    private volatile SwarmMembership departed;
 
     @Activate
     public DockerNetworks(@Reference DockerClient engine) {
@@ -87,11 +94,16 @@ public final class DockerNetworks implements EngineNetworks {
     /** Returns false if interrupted. The caller must then retry, because nothing else would release the network. */
     private boolean tryRelease(NetworkDescription network) {
         try {
-            findOwned(network).ifPresent(found -> {
-                if (!remove(found.getId())) {
-                    LOG.info("Keeping network {} on this node: a container is still connected to it", network.name());
-                }
-            });
+            findOwned(network)
+                    .filter(found -> Objects.equals(departed, membership)
+                            || !found.getLabels().containsKey(STANDALONE_LABEL))
+                    .ifPresent(found -> {
+                        if (!remove(found.getId())) {
+                            LOG.info(
+                                    "Keeping network {} on this node: a container is still connected to it",
+                                    network.name());
+                        }
+                    });
             return true;
         } catch (RuntimeException e) {
             if (Thread.currentThread().isInterrupted()) {
@@ -156,13 +168,16 @@ public final class DockerNetworks implements EngineNetworks {
     }
 
     private Optional<Network> findOwned(NetworkDescription network) {
-        return engine
-                .listNetworksCmd()
-                .withFilter("label", List.of(NETWORK_LABEL + "=" + network.id(), NODE_LABEL + "=" + nodeId()))
-                .exec()
-                .stream()
+        return owned(NETWORK_LABEL + "=" + network.id()).stream()
                 .filter(found -> found.getName().equals(network.name()))
                 .findFirst();
+    }
+
+    /** Returns this node's networks that match a label filter. */
+    List<Network> owned(String label) {
+        return engine.listNetworksCmd()
+                .withFilter("label", List.of(label, NODE_LABEL + "=" + nodeId()))
+                .exec();
     }
 
     private boolean isOwned(Network found, NetworkDescription network) {
@@ -171,7 +186,7 @@ public final class DockerNetworks implements EngineNetworks {
     }
 
     /** Returns false if the network is in use. */
-    private boolean remove(String id) {
+    boolean remove(String id) {
         try {
             engine.removeNetworkCmd(id).exec();
             return true;
@@ -181,6 +196,11 @@ public final class DockerNetworks implements EngineNetworks {
             LOG.debug("Network {} is in use", id, e);
             return false;
         }
+    }
+
+    /** Lets the last task release a standalone network too, because this node leaves its swarm. */
+    void stopKeeping() {
+        departed = membership;
     }
 
     private String nodeId() {

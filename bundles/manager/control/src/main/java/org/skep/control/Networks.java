@@ -2,23 +2,80 @@ package org.skep.control;
 
 import static org.skep.control.LeaderStub.reference;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
+import org.skep.api.network.PredefinedNetworks;
+import org.skep.api.network.StandaloneNetworks;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
+import org.skep.protocol.NetworkSpec;
 import org.skep.protocol.control.ControlGrpc;
 import org.skep.protocol.control.NetworkList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Reads and removes networks. */
+/** Manages networks, and their copies for standalone containers in this host's engine. */
 public final class Networks extends ObjectReader<Network> {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Networks.class);
+
+    private final Optional<StandaloneNetworks> standalone;
+
     public Networks(LeaderStub api) {
+        this(api, Optional.empty());
+    }
+
+    public Networks(LeaderStub api, Optional<StandaloneNetworks> standalone) {
         super(
                 api,
                 ControlGrpc.getListNetworksMethod(),
                 NetworkList::getNetworksList,
                 ControlGrpc.getGetNetworkMethod());
+        this.standalone = standalone;
+    }
+
+    /** @param warnings receives the reason if this host's containers cannot use the new network */
+    public Network create(NetworkSpec spec, Consumer<String> warnings) throws InterruptedException {
+        Network network = api.call(leader -> leader.createNetwork(spec));
+        String driver = network.getSpec().getDriverConfig().getName();
+        if (standalone.isPresent()
+                && (driver.equals(PredefinedNetworks.BRIDGE) || (spec.hasNetwork() && spec.getAttachable()))) {
+            try {
+                standalone.get().create(NetworkDescriptions.of(network), driver);
+            } catch (SkepException e) {
+                warnings.accept("the network was created, but containers on this host cannot use it: " + e.line());
+            }
+        }
+        return network;
     }
 
     public void remove(String reference) {
-        String id = get(reference).getId();
+        Network network = get(reference);
+        String id = network.getId();
+        List<String> containers =
+                onEngine(network, engine -> engine.containers(id)).orElse(List.of());
+        if (!containers.isEmpty()) {
+            throw SkepException.state(
+                    ErrorCodes.IN_USE,
+                    "network " + Names.of(network) + " is in use by container " + String.join(", ", containers),
+                    "stop or disconnect the container first");
+        }
         api.call(leader -> leader.removeNetwork(reference(id)));
+        // The next command may need the subnet.
+        onEngine(network, engine -> engine.remove(id));
+    }
+
+    /** An engine that is down must not prevent a change of the swarm. The manager removes the copy later. */
+    private <T> Optional<T> onEngine(Network network, Function<StandaloneNetworks, T> request) {
+        try {
+            return network.getSpansSwarm() ? Optional.empty() : standalone.map(request);
+        } catch (RuntimeException e) {
+            LOG.debug("Cannot reach the engine", e);
+            return Optional.empty();
+        }
     }
 }

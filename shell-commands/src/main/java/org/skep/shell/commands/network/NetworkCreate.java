@@ -203,7 +203,8 @@ public final class NetworkCreate implements ShellCommand, Validatable {
                     "this host has a configuration network named " + name,
                     "use another name");
         }
-        Network created = control.leader().call(leader -> leader.createNetwork(spec.build()));
+        Network created =
+                control.networks().create(spec.build(), warning -> session.err().println("warning: " + warning));
         if (attachable && created.getSpansSwarm()) {
             // Wait for the local engine, because the next command may be a "docker run" on this network.
             for (ContainerNetworks engine : engines) {

@@ -18,6 +18,7 @@ import org.skep.control.Images;
 import org.skep.control.LeaderStub;
 import org.skep.control.LocalTasks;
 import org.skep.control.Logs;
+import org.skep.control.Networks;
 import org.skep.control.Nodes;
 import org.skep.control.Plugins;
 import org.skep.control.Registries;
@@ -120,6 +121,11 @@ public final class ControlClient implements Control {
     @Override
     public LocalTasks localTasks() {
         return local().localTasks(scope());
+    }
+
+    @Override
+    public Networks networks() {
+        return new Networks(leader(), local.standaloneNetworks());
     }
 
     @Override

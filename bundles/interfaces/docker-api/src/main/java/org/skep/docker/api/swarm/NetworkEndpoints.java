@@ -183,14 +183,15 @@ public record NetworkEndpoints(
             throw json.get("Scope").orElseThrow().wrong("is not a scope of an overlay network");
         }
         if (driver.equals("overlay") || scope.equals(SWARM)) {
-            Network network = control.leader().call(leader -> leader.createNetwork(NetworkTree.spec(json)));
+            StringBuilder warning = new StringBuilder();
+            Network network = control.networks().create(NetworkTree.spec(json), warning::append);
             ContainerNetworks localNetworks = containerNetworks.get();
             if (localNetworks != null && network.getSpec().getAttachable()) {
                 // Wait until the network exists on this node, because the next request may be a "docker run" that uses
                 // the network.
                 localNetworks.awaitNetwork(NetworkDescriptions.of(network), NetworkTree.driver(network));
             }
-            call.respond(201, Map.of("Id", network.getId(), "Warning", ""));
+            call.respond(201, Map.of("Id", network.getId(), "Warning", warning.toString()));
         } else {
             // This call only checks that the user may create such a network. The engine creates the network.
             // A configuration selects the host's interface for a macvlan network.

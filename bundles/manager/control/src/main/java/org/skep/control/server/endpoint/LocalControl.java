@@ -12,6 +12,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
+import org.skep.api.network.StandaloneNetworks;
 import org.skep.control.Control.Copy;
 import org.skep.control.Events;
 import org.skep.control.HostAccessGuard;
@@ -50,6 +51,9 @@ public final class LocalControl {
     private final TaskAccessOperations taskAccess;
     private final DynamicReference<LocalEvents> events = new DynamicReference<>(() -> {});
     private final ManagerStore store;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile StandaloneNetworks standaloneNetworks;
 
     @Activate
     public LocalControl(
@@ -203,5 +207,9 @@ public final class LocalControl {
     public Copy copy() {
         Store.Fingerprint fingerprint = store.awaitStore().fingerprint();
         return new Copy(fingerprint.index(), fingerprint.digest());
+    }
+
+    public Optional<StandaloneNetworks> standaloneNetworks() {
+        return Optional.ofNullable(standaloneNetworks);
     }
 }

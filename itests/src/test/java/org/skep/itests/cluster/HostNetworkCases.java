@@ -1,0 +1,92 @@
+package org.skep.itests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.skep.itests.Distribution;
+import org.skep.itests.ProcessRunner.Result;
+import org.skep.itests.cluster.support.SwarmFixture;
+import org.skep.itests.hosts.VirtualHost;
+import org.skep.itests.hosts.VirtualHosts;
+
+/** Tests macvlan and bridge networks, which each host's engine implements on its own. */
+abstract class HostNetworkCases extends SharedSwarmCases {
+
+    HostNetworkCases(VirtualHosts hosts, SwarmFixture swarm) {
+        super(hosts, swarm);
+    }
+
+    private static Result docker(VirtualHost host, String arguments) {
+        return host.engine().docker(arguments.split(" "));
+    }
+
+    @Test
+    void lanReachesTasksBeforeAndAfterAnUpdateOfTheDriver() throws IOException {
+        hosts.runExternally(new byte[0], "ip", "addr", "add", "192.0.2.1/24", "dev", "lan")
+                .expectSuccess();
+        VirtualHost first = hosts.get(1);
+        String config = "network create --config-only -o parent=eth0 --gateway 192.0.2.1 --subnet 192.0.2.0/24 ";
+        first.skep(config + "--ip-range 192.0.2.16/28 --aux-address printer=192.0.2.16 eth")
+                .expectSuccess();
+        docker(hosts.get(2), config + "--ip-range 192.0.2.32/28 eth").expectSuccess();
+        assertThat(first.skep("network create -d macvlan --subnet 192.0.2.0/24 lan")
+                        .expect(1)
+                        .err())
+                .contains("--config-from");
+        swarm.skep("network create -d macvlan --scope swarm --config-from eth lan");
+        Path file = Files.writeString(first.home().resolve("lan.yaml"), """
+                services: {web: {image: "web:v1", networks: [lan], deploy: {mode: global}}}
+                networks: {lan: {external: true}}
+                """);
+        swarm.skep("stack deploy --resolve-image never -c " + file + " site");
+        Set<String> tasks = swarm.awaitRunning("site_web", 2);
+        assertResponses("web v1");
+
+        Path jar = Distribution.unpack().bundles().stream()
+                .filter(bundle -> bundle.getFileName().toString().startsWith("org.skep.lan"))
+                .findFirst()
+                .orElseThrow();
+        hosts.all()
+                .forEach(host -> host.skep("bundle update org.skep.lan " + jar).expectSuccess());
+
+        assertResponses("web v1");
+        assertThat(swarm.runningTasks("site_web")).isEqualTo(tasks);
+        swarm.skep("service update --image web:v2 --update-monitor 1s site_web");
+        assertResponses("web v2");
+        swarm.skep("stack rm site");
+        first.skep("network rm lan eth").expectSuccess();
+        assertThat(docker(first, "network ls").expectSuccess()).doesNotContain("macvlan", " eth ");
+    }
+
+    private void assertResponses(String version) {
+        for (String address : List.of("192.0.2.17", "192.0.2.32")) {
+            SwarmFixture.eventually(address + " responds with " + version, () -> hosts.runExternally(
+                            new byte[0], "curl", "-fsm", "2", "--noproxy", "*", "http://" + address)
+                    .expectSuccess()
+                    .startsWith(version));
+        }
+    }
+
+    @Test
+    void bridgeWorksWithDockerRunUntilAnyManagerRemovesIt() {
+        VirtualHost host = hosts.get(1);
+        host.skep("network create b1").expectSuccess();
+        host.skep("service create --name once --mode global-job --network b1 busybox true")
+                .expectSuccess();
+        host.skep("service rm once").expectSuccess();
+
+        docker(host, "run -d --name guest --network b1 web:v1").expectSuccess();
+
+        assertThat(host.skep("network rm b1").expect(1).err()).contains("in use by container guest");
+        docker(host, "rm -f guest").expectSuccess();
+        hosts.get(2).skep("network rm b1").expectSuccess();
+        SwarmFixture.eventually(
+                "the engine has no copy",
+                () -> docker(host, "network inspect b1").status() != 0);
+    }
+}
