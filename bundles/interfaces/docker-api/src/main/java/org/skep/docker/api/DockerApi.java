@@ -2,6 +2,7 @@ package org.skep.docker.api;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.osgi.service.component.annotations.Activate;
@@ -48,6 +49,7 @@ import org.skep.docker.api.swarm.TaskEndpoints;
 import org.skep.docker.api.swarm.VolumeEndpoints;
 import org.skep.http.Exchange;
 import org.skep.http.HttpHandler;
+import org.skep.protocol.AssignedNetworks;
 import org.skep.shell.budget.ResponseBudget;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,6 +92,9 @@ public final class DockerApi implements HttpHandler {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile SwarmRegistry swarmRegistry;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile AssignedNetworks assignedNetworks;
+
     @Activate
     public DockerApi(
             @Reference Control control,
@@ -113,8 +118,13 @@ public final class DockerApi implements HttpHandler {
         new ServiceEndpoints(control, engine, reads).register(routes);
         new TaskEndpoints(control, reads).register(routes);
         new SecretAndConfigEndpoints(control, reads).register(routes);
-        NetworkEndpoints networks =
-                new NetworkEndpoints(control, managerCheck, engine, () -> this.containerNetworks, reads);
+        NetworkEndpoints networks = new NetworkEndpoints(
+                control,
+                managerCheck,
+                engine,
+                () -> this.containerNetworks,
+                () -> Optional.ofNullable(this.assignedNetworks),
+                reads);
         networks.register(routes);
         new NetworkAttachmentEndpoints(networks).register(routes);
         new VolumeEndpoints(control, managerCheck, engine, reads).register(routes);

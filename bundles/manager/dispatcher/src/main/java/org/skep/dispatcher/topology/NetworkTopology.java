@@ -158,6 +158,7 @@ public final class NetworkTopology {
 
     private static Network.Builder forHosts(Network network, View view) {
         Network.Builder sent = network.toBuilder().clearMeta();
+        sent.getMetaBuilder().setCreatedAt(network.getMeta().getCreatedAt());
         if (network.getSpec().getIngress()
                 && view.cluster()
                         .filter(cluster -> cluster.getSpec().getEncryptIngress())

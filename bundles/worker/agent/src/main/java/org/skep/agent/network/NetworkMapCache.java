@@ -27,19 +27,23 @@ import org.skep.api.network.NetworkMap;
 import org.skep.api.network.SwarmNetworks;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.node.SwarmMembership;
+import org.skep.protocol.AssignedNetworks;
 import org.skep.protocol.Assignment;
 import org.skep.protocol.AssignmentChange;
 import org.skep.protocol.AssignmentChange.AssignmentAction;
 import org.skep.protocol.AssignmentsMessage;
+import org.skep.protocol.Network;
+import org.skep.protocol.NetworkAttachment;
+import org.skep.protocol.network.HostPeer;
 import org.skep.store.loop.Loop;
 import org.skep.store.loop.ThreadLoops;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Caches the overlay network topology that managers send, and stores it on disk across daemon restarts. */
-@Component(service = {SwarmNetworks.class, NetworkMapCache.class})
+@Component(service = {SwarmNetworks.class, AssignedNetworks.class, NetworkMapCache.class})
 @SatisfyingConditionTarget("(osgi.condition.id=skep.worker)")
-public final class NetworkMapCache implements SwarmNetworks {
+public final class NetworkMapCache implements SwarmNetworks, AssignedNetworks {
 
     private static final Logger LOG = LoggerFactory.getLogger(NetworkMapCache.class);
 
@@ -55,6 +59,7 @@ public final class NetworkMapCache implements SwarmNetworks {
 
     // Guarded by this.
     private final Map<String, AssignmentChange> assignments = new HashMap<>();
+    private final Map<String, Network> localNetworks = new HashMap<>();
     private final Set<String> changedIds = new HashSet<>();
     private boolean topologyComplete;
     private boolean savePending;
@@ -79,6 +84,27 @@ public final class NetworkMapCache implements SwarmNetworks {
     @Override
     public NetworkMap now() {
         return map;
+    }
+
+    @Override
+    public synchronized Optional<Network> network(String id) {
+        return Optional.ofNullable(assignments.get(id))
+                .map(change -> change.getAssignment().getNetwork().getNetwork())
+                .or(() -> Optional.ofNullable(localNetworks.get(id)));
+    }
+
+    @Override
+    public synchronized List<HostPeer> peers() {
+        return assignments.values().stream()
+                .map(AssignmentChange::getAssignment)
+                .filter(Assignment::hasPeer)
+                .map(Assignment::getPeer)
+                .toList();
+    }
+
+    @Override
+    public String nodeId() {
+        return map.nodeId();
     }
 
     /** Whether a manager has sent the whole topology since this cache was created. Until then, the map is from disk. */
@@ -158,9 +184,14 @@ public final class NetworkMapCache implements SwarmNetworks {
         if (message.getType() == AssignmentsMessage.Type.COMPLETE) {
             changedIds.addAll(assignments.keySet());
             assignments.clear();
+            localNetworks.clear();
             topologyComplete = false;
         }
         for (AssignmentChange change : message.getChangesList()) {
+            change.getAssignment().getTask().getNetworksList().stream()
+                    .map(NetworkAttachment::getNetwork)
+                    .filter(network -> !network.getSpansSwarm())
+                    .forEach(network -> localNetworks.put(network.getId(), network));
             id(change.getAssignment()).ifPresent(id -> {
                 changedIds.add(id);
                 if (change.getAction() == AssignmentAction.UPDATE) {

@@ -27,6 +27,7 @@ import org.skep.docker.json.JsonValue;
 import org.skep.docker.json.NetworkMembers;
 import org.skep.docker.json.NetworkTree;
 import org.skep.docker.json.Tree;
+import org.skep.protocol.AssignedNetworks;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachmentConfig;
@@ -45,6 +46,7 @@ public record NetworkEndpoints(
         ManagerCheck managerCheck,
         LocalEngineClient engine,
         Supplier<ContainerNetworks> containerNetworks,
+        Supplier<Optional<AssignedNetworks>> assigned,
         ReadHandlers reads) {
 
     private static final Logger LOG = LoggerFactory.getLogger(NetworkEndpoints.class);
@@ -76,7 +78,8 @@ public record NetworkEndpoints(
         Filters filters = call.filters("dangling", "driver", "id", "label", "name", "scope", "type");
         List<Object> all = new ArrayList<>();
         boolean isManager = managerCheck.isManager();
-        List<Network> swarmNetworks = isManager ? control.networks().list() : new WorkerNetworks(engine).all();
+        List<Network> swarmNetworks =
+                isManager ? control.networks().list() : new WorkerNetworks(engine, assigned.get()).all();
         Set<String> usedIds =
                 filters.get("dangling").isEmpty() ? Set.of() : isManager ? usedNetworkIds() : ids(swarmNetworks);
         swarmNetworks.stream()
@@ -126,7 +129,7 @@ public record NetworkEndpoints(
         if (!scope.equals(LOCAL)) {
             network = managerCheck.isManager()
                     ? find(call.name(), scope).map(found -> toJson(found, verbose))
-                    : new WorkerNetworks(engine).inspect(call.name());
+                    : new WorkerNetworks(engine, assigned.get()).inspect(call.name());
         }
         if (network.isPresent()) {
             call.respond(network.get());

@@ -48,6 +48,7 @@ class NetworkAttachmentEndpointsTest {
                         new ManagerCheck(PartialStub.of(Swarm.class, Map.of("membership", args -> status))),
                         new LocalEngineClient(() -> null),
                         () -> engine,
+                        Optional::empty,
                         new ReadHandlers(new ResponseBudget())))
                 .register(routes);
     }

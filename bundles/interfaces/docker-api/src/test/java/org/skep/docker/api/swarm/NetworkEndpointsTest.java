@@ -49,6 +49,7 @@ class NetworkEndpointsTest {
                         new ManagerCheck(PartialStub.of(Swarm.class, Map.of("membership", args -> status))),
                         new LocalEngineClient(() -> null),
                         () -> null,
+                        Optional::empty,
                         new ReadHandlers(new ResponseBudget()))
                 .register(routes);
     }

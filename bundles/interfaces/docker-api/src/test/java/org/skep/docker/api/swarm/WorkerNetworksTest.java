@@ -18,6 +18,9 @@ import org.skep.docker.api.http.ReadHandlers;
 import org.skep.docker.api.testing.PartialStub;
 import org.skep.docker.api.testing.RecordingExchange;
 import org.skep.docker.api.testing.StubEngineAccess;
+import org.skep.protocol.AssignedNetworks;
+import org.skep.protocol.Network;
+import org.skep.protocol.network.HostPeer;
 import org.skep.shell.budget.ResponseBudget;
 
 /** Tests how swarm networks appear on a worker, whose engine has a bridge for each. */
@@ -29,6 +32,7 @@ class WorkerNetworksTest {
             "{\"Name\":\"bridge\",\"Id\":\"b1\",\"Scope\":\"local\",\"Driver\":\"bridge\"}";
 
     private final ApiRouter routes = new ApiRouter();
+    private Optional<AssignedNetworks> assigned = Optional.empty();
 
     WorkerNetworksTest() {
         Swarm.Status worker = new Swarm.Status(
@@ -57,6 +61,7 @@ class WorkerNetworksTest {
                         new ManagerCheck(PartialStub.of(Swarm.class, Map.of("membership", args -> worker))),
                         engine,
                         () -> null,
+                        () -> assigned,
                         new ReadHandlers(new ResponseBudget()))
                 .register(routes);
     }
@@ -89,5 +94,33 @@ class WorkerNetworksTest {
     @Test
     void listsSwarmNetworksOnceWithLocalNetworks() throws Exception {
         assertThat(get("/networks")).containsOnlyOnce("front1").contains("ingress1", "\"Id\":\"b1\"");
+    }
+
+    @Test
+    void describesAssignedNetworkAsManagersDo() throws Exception {
+        Network.Builder network = Network.newBuilder().setId("front1");
+        network.getSpecBuilder()
+                .setAttachable(true)
+                .getIpamBuilder()
+                .addConfigsBuilder()
+                .setSubnet("10.1.0.0/24")
+                .setGateway("10.1.0.1");
+        HostPeer peer = HostPeer.newBuilder()
+                .setNodeId("n1")
+                .setHostname("a")
+                .putAddresses("front1", "10.1.0.7/24")
+                .build();
+        assigned = Optional.of(PartialStub.of(
+                AssignedNetworks.class,
+                Map.of(
+                        "network",
+                        args -> Optional.of(network.build()),
+                        "peers",
+                        args -> List.of(peer),
+                        "nodeId",
+                        args -> "n1")));
+
+        assertThat(get("/networks/front1"))
+                .contains("\"Attachable\":true", "\"Gateway\":\"10.1.0.1\"", "\"Peers\":[{\"Name\":\"a\"");
     }
 }
