@@ -159,6 +159,11 @@ final class EventMapper {
                     "updatestate",
                     lower(old.getUpdateStatus().getState()),
                     lower(service.getUpdateStatus().getState()));
+            // As in Docker, a missing status has no attribute.
+            attributes.remove("updatestate.old", "unknown");
+            if (attributes.remove("updatestate.new", "unknown")) {
+                attributes.remove("updatestate.old");
+            }
             reportable |= !old.getSpec().equals(service.getSpec());
         }
     }

@@ -1,6 +1,7 @@
 package org.skep.docker.api;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +17,7 @@ import org.skep.api.ErrorKind;
 import org.skep.api.SkepException;
 import org.skep.api.command.StackScope;
 import org.skep.api.network.ContainerNetworks;
+import org.skep.api.node.KnownManagers;
 import org.skep.api.node.NodeConfig;
 import org.skep.api.runtime.ImagePusher;
 import org.skep.api.runtime.SwarmRegistry;
@@ -95,6 +97,9 @@ public final class DockerApi implements HttpHandler {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile AssignedNetworks assignedNetworks;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile KnownManagers knownManagers;
+
     @Activate
     public DockerApi(
             @Reference Control control,
@@ -111,7 +116,16 @@ public final class DockerApi implements HttpHandler {
                 "Skep/" + config.version() + " (linux)");
         ReadHandlers reads = new ReadHandlers(budget);
         ManagerCheck managerCheck = new ManagerCheck(swarm);
-        new SystemEndpoints(control, swarm, config, engine, new BuilderVersionCache(engine, disconnectWatcher), reads)
+        new SystemEndpoints(
+                        control,
+                        swarm,
+                        config,
+                        engine,
+                        new BuilderVersionCache(engine, disconnectWatcher),
+                        () -> Optional.ofNullable(this.knownManagers)
+                                .map(KnownManagers::all)
+                                .orElse(List.of()),
+                        reads)
                 .register(routes);
         new SwarmEndpoints(control, swarm).register(routes);
         new NodeEndpoints(control, reads).register(routes);

@@ -32,6 +32,7 @@ import org.skep.docker.api.http.LocalEngineClient;
 import org.skep.http.Exchange;
 import org.skep.http.client.AnswerHead;
 import org.skep.http.client.HttpCall;
+import org.skep.protocol.AssignedNetworks;
 
 /** Proxies container and image requests to the Docker Engine that runs this node's tasks. */
 @Component(service = EngineAccess.class)
@@ -61,6 +62,9 @@ public final class EngineProxy implements EngineAccess {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile Control control;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile AssignedNetworks assignedNetworks;
 
     @Activate
     public EngineProxy(@Reference NodeConfig config) {
@@ -92,7 +96,7 @@ public final class EngineProxy implements EngineAccess {
         if (EnginePermissions.hasPsOptions(request, exchange.rawQuery())) {
             call.principal().require(Permission.EXEC, () -> "\"" + request + "\" with options for ps");
         }
-        NetworkIdMapper networkIds = NetworkIdMapper.of(request, localEngine);
+        NetworkIdMapper networkIds = NetworkIdMapper.of(request, localEngine, Optional.ofNullable(assignedNetworks));
         ApiVersion engineVersion;
         HttpCall engineCall;
         try {
@@ -141,8 +145,8 @@ public final class EngineProxy implements EngineAccess {
             ApiVersion engineVersion,
             NetworkIdMapper networkIds)
             throws IOException {
-        String target = networkIds.toEngineIds(
-                request.forwardedTarget(engineVersion, call.exchange().rawQuery()));
+        String target = networkIds.toEngineIds(request.forwardedTarget(
+                engineVersion, networkIds.toEngineQuery(call.exchange().rawQuery())));
         UnaryOperator<byte[]> rewriteBody = request.toString().equals("POST /containers/create")
                 ? new ContainerCreateAdapter(networkIds, call.version(), engineVersion)::adapt
                 : UnaryOperator.identity();

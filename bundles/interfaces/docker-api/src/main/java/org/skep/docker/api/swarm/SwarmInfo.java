@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.skep.api.SkepException;
 import org.skep.api.node.Endpoint;
+import org.skep.api.node.KnownManagers;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
 import org.skep.docker.json.ClusterTree;
@@ -14,7 +15,7 @@ import org.skep.protocol.Cluster;
 import org.skep.protocol.Node;
 
 /** Builds the Swarm section of {@code /info}, from which clients determine whether the node is a manager. */
-record SwarmInfo(Control control, Swarm swarm) {
+record SwarmInfo(Control control, Swarm swarm, List<KnownManagers.Manager> known) {
 
     Map<String, Object> toJson() {
         Swarm.Status status = swarm.membership();
@@ -47,7 +48,7 @@ record SwarmInfo(Control control, Swarm swarm) {
     }
 
     /** Returns null instead of an empty list, as Docker does. */
-    private static List<Object> managers(Swarm.Status status, List<Node> nodes) {
+    private List<Object> managers(Swarm.Status status, List<Node> nodes) {
         List<Object> managers = new ArrayList<>();
         for (Endpoint manager : status.managers()) {
             String address = manager.toString();
@@ -59,6 +60,10 @@ record SwarmInfo(Control control, Swarm swarm) {
                                             node.getManagerStatus().getAddr().equals(address))
                                     .map(Node::getId)
                                     .findFirst()
+                                    .or(() -> known.stream()
+                                            .filter(other -> other.address().equals(manager))
+                                            .map(KnownManagers.Manager::nodeId)
+                                            .findFirst())
                                     .orElse(""))
                     .put("Addr", address)
                     .build());

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.skep.api.SkepException;
+import org.skep.api.node.KnownManagers;
 import org.skep.api.node.NodeConfig;
 import org.skep.control.Control;
 import org.skep.control.Swarm;
@@ -33,6 +35,7 @@ public record SystemEndpoints(
         NodeConfig config,
         LocalEngineClient engine,
         BuilderVersionCache builderVersionCache,
+        Supplier<List<KnownManagers.Manager>> managers,
         ReadHandlers reads) {
 
     /**
@@ -130,7 +133,7 @@ public record SystemEndpoints(
         } catch (SkepException e) {
             all.put("Warnings", List.of("WARNING: " + e.line()));
         }
-        all.put("Swarm", new SwarmInfo(control, swarm).toJson());
+        all.put("Swarm", new SwarmInfo(control, swarm, managers.get()).toJson());
         return all;
     }
 
