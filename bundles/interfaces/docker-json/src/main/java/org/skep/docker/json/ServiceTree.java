@@ -114,7 +114,7 @@ public final class ServiceTree {
         });
     }
 
-    private static Map<String, Object> spec(ServiceSpec spec) {
+    static Map<String, Object> spec(ServiceSpec spec) {
         Tree tree = write(spec, FIELD_GROUPS);
         tree.at(List.of(TASK_TEMPLATE)).put("Runtime", RUNTIME);
         return tree.build();

@@ -196,9 +196,8 @@ public final class TaskFields {
                     .clearPlatforms()
                     .addAllPlatforms(platforms));
 
-    public static final Field<String> LOG_DRIVER = LOG.field(
-                    "Name", Form.TEXT, Driver::getName, Driver.Builder::setName)
-            .always();
+    public static final Field<String> LOG_DRIVER =
+            LOG.field("Name", Form.TEXT, Driver::getName, Driver.Builder::setName);
     public static final Field<Map<String, String>> LOG_OPTIONS =
             LOG.field("Options", Form.LABELS, Driver::getOptionsMap, (driver, options) -> driver.clearOptions()
                     .putAllOptions(options));

@@ -20,9 +20,13 @@ import org.skep.docker.api.http.LocalEngineClient;
 import org.skep.docker.api.http.ReadHandlers;
 import org.skep.docker.json.JsonValue;
 import org.skep.docker.json.ServiceTree;
+import org.skep.docker.json.SpecLayout;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
+import org.skep.protocol.Version;
+import org.skep.protocol.control.CreateServiceRequest;
 import org.skep.protocol.control.TaskCounts;
+import org.skep.protocol.control.UpdateServiceRequest;
 
 /** Handles {@code /services}. */
 public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHandlers reads) {
@@ -92,6 +96,7 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
     private static Map<String, Object> toJson(ApiCall call, Service service, boolean insertDefaults) {
         Map<String, Object> json =
                 new LinkedHashMap<>(insertDefaults ? ServiceTree.withDefaults(service) : ServiceTree.of(service));
+        json.computeIfPresent("Spec", (name, spec) -> SpecLayout.apply(service, spec, insertDefaults));
         if (call.version().isBefore(TASK_NETWORKS_VERSION)) {
             json.computeIfPresent("Spec", (name, spec) -> withTopLevelNetworks((Map<?, ?>) spec));
         }
@@ -129,7 +134,12 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
         JsonValue json = readBody(call);
         ServiceSpec spec = new RegistryAuthHeader(control)
                 .apply(call, new ServiceNetworkResolver(engine).resolve(ServiceTree.spec(json)));
-        Service service = control.services().create(spec, call.requester());
+        CreateServiceRequest request = CreateServiceRequest.newBuilder()
+                .setSpec(spec)
+                .setBy(call.requester())
+                .setJsonLayout(SpecLayout.of(json, spec))
+                .build();
+        Service service = control.leader().call(leader -> leader.createService(request));
         Map<String, Object> response = new HashMap<>();
         response.put("ID", service.getId());
         response.put(
@@ -157,7 +167,14 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
             ServiceSpec spec = new RegistryAuthHeader(control)
                     .apply(call, ExtensionFieldMerger.merge(service.getSpec(), requested));
             ServiceSpec kept = RedeployedReplicas.keepManagedCount(service, spec);
-            control.services().update(service.getId(), version, kept, call.requester());
+            UpdateServiceRequest request = UpdateServiceRequest.newBuilder()
+                    .setId(service.getId())
+                    .setVersion(Version.newBuilder().setIndex(version))
+                    .setSpec(kept)
+                    .setBy(call.requester())
+                    .setJsonLayout(SpecLayout.of(json, kept))
+                    .build();
+            control.leader().call(leader -> leader.updateService(request));
             RemovedRoutes.warnings(service.getSpec(), kept).forEach(warnings::add);
         }
         Map<String, Object> response = new HashMap<>();

@@ -4,6 +4,7 @@ import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -22,6 +23,7 @@ import org.skep.control.server.RandomNames;
 import org.skep.control.server.validation.ServiceValidator;
 import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ReferenceResolver;
+import org.skep.protocol.JsonLayout;
 import org.skep.protocol.Names;
 import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.Service;
@@ -37,6 +39,7 @@ import org.skep.protocol.revision.Revision;
 import org.skep.rpc.ProposedId;
 import org.skep.store.Dependents;
 import org.skep.store.Revisions;
+import org.skep.store.Transaction;
 import org.skep.store.View;
 
 /** Serves the Control API calls for services. */
@@ -91,10 +94,17 @@ public final class ServiceOperations implements ControlMethods {
                 .addAllServices(part)
                 .build());
         api.addUnary(ControlGrpc.getGetServiceMethod(), call -> get(call.getReference()));
-        api.addCreate(ControlGrpc.getCreateServiceMethod(), call -> create(call.getSpec(), call.getBy()));
+        api.addCreate(
+                ControlGrpc.getCreateServiceMethod(),
+                call -> create(call.getSpec(), call.getBy(), call.getJsonLayout()));
         api.addUnary(
                 ControlGrpc.getUpdateServiceMethod(),
-                call -> update(call.getId(), call.getVersion().getIndex(), call.getSpec(), call.getBy()));
+                call -> update(
+                        call.getId(),
+                        call.getVersion().getIndex(),
+                        call.getSpec(),
+                        call.getBy(),
+                        Optional.of(call.getJsonLayout()).filter(layout -> call.hasJsonLayout())));
         api.addUnary(ControlGrpc.getRollbackServiceMethod(), call -> rollback(call, /* dryRun= */ false));
         api.addUnary(ControlGrpc.getPlanServiceRollbackMethod(), call -> rollback(call, /* dryRun= */ true));
         api.addAction(ControlGrpc.getRemoveServiceMethod(), call -> remove(call.getReference()));
@@ -133,6 +143,10 @@ public final class ServiceOperations implements ControlMethods {
     }
 
     public Service create(ServiceSpec spec, Requester by) {
+        return create(spec, by, JsonLayout.getDefaultInstance());
+    }
+
+    private Service create(ServiceSpec spec, Requester by, JsonLayout layout) {
         boolean named = !spec.getAnnotations().getName().isEmpty();
         String id = ProposedId.orRandom();
         ServiceValidator.check(named ? spec : withName(spec, "unnamed"));
@@ -151,11 +165,15 @@ public final class ServiceOperations implements ControlMethods {
             }
             ServiceSpec resolved = ServiceResolver.resolve(complete, ServiceSpec.getDefaultInstance(), tx);
             serviceWriter.check("", ServiceSpec.getDefaultInstance(), resolved, tx);
-            return serviceWriter.create(tx, id, resolved, by);
+            return withLayout(tx, serviceWriter.create(tx, id, resolved, by), layout);
         }));
     }
 
     public Service update(String id, long version, ServiceSpec requested, Requester by) {
+        return update(id, version, requested, by, Optional.empty());
+    }
+
+    private Service update(String id, long version, ServiceSpec requested, Requester by, Optional<JsonLayout> layout) {
         ServiceValidator.check(requested);
         extensions.validate(store, List.of(requested), other -> false, Map.of());
         ServiceSpec spec = extensions.withTaskPorts(store, requested);
@@ -175,9 +193,21 @@ public final class ServiceOperations implements ControlMethods {
             }
             ServiceSpec resolved = ServiceResolver.resolve(spec, service.getSpec(), tx);
             serviceWriter.check(id, service.getSpec(), resolved, tx);
-            return serviceWriter.update(
+            Service updated = serviceWriter.update(
                     tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), resolved), by);
+            return withLayout(tx, updated, layout.orElse(updated.getJsonLayout()));
         }));
+    }
+
+    private static Service withLayout(Transaction tx, Service service, JsonLayout layout) {
+        if (layout.equals(service.getJsonLayout())) {
+            return service;
+        }
+        Service changed = tx.services().get(service.getId()).orElseThrow().toBuilder()
+                .setJsonLayout(layout)
+                .build();
+        tx.update(changed);
+        return changed;
     }
 
     public Service rollback(String id, long version, OptionalLong revision, Requester by) {
