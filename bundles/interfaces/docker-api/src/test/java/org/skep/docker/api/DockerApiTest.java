@@ -175,7 +175,7 @@ class DockerApiTest {
         for (String target : List.of("/_ping", "/services", "/nothing", "/v1.30/containers/json")) {
             assertThat(get(target).responseHeaders)
                     .as(target)
-                    .containsEntry("Api-Version", "1.51")
+                    .containsEntry("Api-Version", "1.52")
                     .containsEntry("Ostype", "linux");
         }
         RecordingExchange ping = get("/_ping");
@@ -186,9 +186,9 @@ class DockerApiTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             GET    | /v1.9/services            | 400 | text/plain; charset=utf-8 | version 1.9 is too old. Minimum supported API version is 1.24
-            GET    | /v1.52/services           | 400 | application/json | version 1.52 is too new. Maximum supported API version is 1.51
+            GET    | /v1.53/services           | 400 | application/json | version 1.53 is too new. Maximum supported API version is 1.52
             GET    | /v1.24/secrets            | 400 | application/json | /secrets requires API version 1.25
-            GET    | /v1.51                    | 404 | application/json | page not found
+            GET    | /v1.52                    | 404 | application/json | page not found
             GET    | /service                  | 404 | application/json | page not found
             PUT    | /services                 | 404 | application/json | page not found
             GET    | /services/nothing         | 404 | application/json | not found
@@ -303,7 +303,7 @@ class DockerApiTest {
         sendRequest(ADMIN, "GET", "/v1.30/images/example.com%2Fapp:1/json", "");
         sendRequest(ADMIN, "POST", "/containers/a%20b/start", "");
         assertThat(proxied)
-                .containsExactly("GET 1.30 /images/example.com/app:1/json", "POST 1.51 /containers/a%20b/start");
+                .containsExactly("GET 1.30 /images/example.com/app:1/json", "POST 1.52 /containers/a%20b/start");
         assertThat(sendRequest(ADMIN, "GET", "/images/%2e%2e/json", "").status).isEqualTo(404);
         assertThat(proxied).hasSize(2);
     }

@@ -42,6 +42,9 @@ public final class EngineProxy implements EngineAccess {
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
 
+    /** The API version of Skep's own requests. Later versions omit fields of events that older clients require. */
+    private static final ApiVersion OWN_REQUESTS = new ApiVersion(1, 51);
+
     private static final int MAX_EXEC_REQUEST_SIZE = 64 * 1024;
 
     private static final List<Pattern> INSPECT_REQUESTS = List.of(
@@ -151,6 +154,16 @@ public final class EngineProxy implements EngineAccess {
                 ? new ContainerCreateAdapter(networkIds, call.version(), engineVersion)::adapt
                 : UnaryOperator.identity();
         try (EngineRelay relay = new EngineRelay(call.exchange(), request, engineCall, disconnectWatcher)) {
+            boolean lacksVersion52 =
+                    engineVersion.isBefore(52) && !call.version().isBefore(52);
+            if (lacksVersion52
+                    && request.toString().matches("\\w+ /images/(.*get|load)")
+                    && target.split("[?&]platform=", -1).length > 2) {
+                throw SkepException.user(
+                        "ENGINE_TOO_OLD",
+                        "the Docker Engine of this node saves and loads only one platform at a time",
+                        "use one --platform");
+            }
             AnswerHead head;
             try {
                 head = relay.sendRequest(target, rewriteBody);
@@ -168,6 +181,8 @@ public final class EngineProxy implements EngineAccess {
             }
             if (SecretVariableMask.appliesTo(request)) {
                 relay.relayResponse(head, body -> SecretVariableMask.apply(networkIds.toSwarmIds(body)));
+            } else if (lacksVersion52 && request.toString().equals("GET /system/df") && head.status() < BAD_REQUEST) {
+                relay.relayResponse(head, DiskUsageAdapter::adapt);
             } else if (networkIds.isEmpty()) {
                 relay.relayResponse(head);
             } else {
@@ -207,11 +222,10 @@ public final class EngineProxy implements EngineAccess {
 
     @Override
     public EngineResponse request(String method, String target, byte[] body) {
-        ApiVersion version = versions().nearest(ApiVersion.NEWEST);
+        ApiVersion version = versions().nearest(OWN_REQUESTS);
         EngineResponse response = connections.request(method, "/v" + version + target, body);
         versions.onResponse(response.headers());
-        if (response.status() != BAD_REQUEST
-                || versions.nearest(ApiVersion.NEWEST).equals(version)) {
+        if (response.status() != BAD_REQUEST || versions.nearest(OWN_REQUESTS).equals(version)) {
             return response;
         }
         // The engine may have been replaced by one that rejects the cached version. Retry with the new version.

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 public record ApiVersion(int major, int minor) implements Comparable<ApiVersion> {
 
     public static final ApiVersion OLDEST = new ApiVersion(1, 24);
-    public static final ApiVersion NEWEST = new ApiVersion(1, 51);
+    public static final ApiVersion NEWEST = new ApiVersion(1, 52);
 
     private static final Pattern PATTERN = Pattern.compile("v(\\d{1,4})(?:\\.(\\d{1,4}))?");
     private static final Comparator<ApiVersion> ORDER =

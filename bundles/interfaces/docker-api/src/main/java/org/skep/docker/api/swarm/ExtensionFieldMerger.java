@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.skep.docker.api.http.ApiVersion;
 import org.skep.protocol.NetworkAttachmentConfig;
 import org.skep.protocol.ResourceRequirements;
 import org.skep.protocol.ServiceSpec;
@@ -20,7 +21,7 @@ final class ExtensionFieldMerger {
     /** Skep's extension fields in SwarmKit messages have numbers from this one up. */
     private static final int FIRST_EXTENSION_FIELD = 1000;
 
-    /** SwarmKit fields that clients of the supported API versions do not have. */
+    /** SwarmKit fields that clients before API 1.52 do not have. */
     private static final Set<FieldDescriptor> UNSUPPORTED_BY_CLIENTS = Set.of(
             NetworkAttachmentConfig.getDescriptor().findFieldByName("addresses"),
             ResourceRequirements.getDescriptor().findFieldByName("swap_bytes"),
@@ -31,6 +32,15 @@ final class ExtensionFieldMerger {
     /** Returns the requested spec, plus the fields of the current spec that the Docker API cannot express. */
     static ServiceSpec merge(ServiceSpec current, ServiceSpec requested) {
         return (ServiceSpec) merge((Message) current, requested);
+    }
+
+    /** Like the other method, but a client that has the fields for swap can also clear them. */
+    static ServiceSpec merge(ServiceSpec current, ServiceSpec requested, ApiVersion client) {
+        ServiceSpec.Builder preserved = current.toBuilder();
+        if (!client.isBefore(52) && current.getTask().hasResources()) {
+            preserved.getTaskBuilder().getResourcesBuilder().clearSwapBytes().clearMemorySwappiness();
+        }
+        return merge(preserved.build(), requested);
     }
 
     private static Message merge(Message current, Message requested) {

@@ -165,7 +165,7 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
             control.services().rollback(service.getId(), version, OptionalLong.empty(), call.requester());
         } else {
             ServiceSpec spec = new RegistryAuthHeader(control)
-                    .apply(call, ExtensionFieldMerger.merge(service.getSpec(), requested));
+                    .apply(call, ExtensionFieldMerger.merge(service.getSpec(), requested, call.version()));
             ServiceSpec kept = RedeployedReplicas.keepManagedCount(service, spec);
             UpdateServiceRequest request = UpdateServiceRequest.newBuilder()
                     .setId(service.getId())

@@ -42,7 +42,7 @@ public record SystemEndpoints(
      * The Docker version that Skep reports, because some tools check it. This Docker release has the same maximum API
      * version as Skep.
      */
-    private static final String ENGINE_VERSION = "28.5.2";
+    private static final String ENGINE_VERSION = "29.0.0";
 
     private static final String ENGINE_COMPONENT_NAME = "Engine";
     private static final Path MEMINFO = Path.of("/proc/meminfo");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Duration;
 import org.junit.jupiter.api.Test;
+import org.skep.docker.api.http.ApiVersion;
 import org.skep.protocol.HostAccess;
 import org.skep.protocol.PortConfig;
 import org.skep.protocol.ServiceDependency;
@@ -71,5 +72,17 @@ class ExtensionFieldMergerTest {
         assertThat(kept.getEndpoint().getPorts(1)).isEqualTo(port(8081).build());
         assertThat(kept.hasUpdate()).as("a removed update config stays removed").isFalse();
         assertThat(kept.getDependsOnList()).hasSize(1);
+    }
+
+    @Test
+    void onlyClientsThatKnowSwapClearIt() {
+        ServiceSpec.Builder current = ServiceSpec.newBuilder();
+        current.getTaskBuilder().getResourcesBuilder().getSwapBytesBuilder().setValue(1);
+        ServiceSpec requested = ServiceSpec.getDefaultInstance();
+
+        assertThat(ExtensionFieldMerger.merge(current.build(), requested, new ApiVersion(1, 51)))
+                .isEqualTo(current.build());
+        assertThat(ExtensionFieldMerger.merge(current.build(), requested, new ApiVersion(1, 52)))
+                .isEqualTo(requested);
     }
 }
