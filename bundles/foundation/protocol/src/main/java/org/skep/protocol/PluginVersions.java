@@ -75,4 +75,21 @@ public final class PluginVersions {
     public static Duration startTimeout(PluginVersion version) {
         return version.hasStartTimeout() ? Times.duration(version.getStartTimeout()) : DEFAULT_START_TIMEOUT;
     }
+
+    /** Returns a key that is equal for the plug-ins that a node changes in one step. */
+    public static String group(SwarmPlugin plugin) {
+        return plugin.getGroup().isEmpty() ? plugin.getId() : plugin.getGroup();
+    }
+
+    /** Returns whether one update in progress has both plug-ins. */
+    public static boolean shareUpdate(SwarmPlugin one, SwarmPlugin other) {
+        return isUpdating(one)
+                && isUpdating(other)
+                && one.getUpdate().getId().equals(other.getUpdate().getId());
+    }
+
+    /** Returns why the plug-in does not run on the node, as the node has reported it. */
+    public static Optional<String> problem(SwarmPlugin plugin, Node node) {
+        return report(plugin, node).map(HostPlugin::getProblem).filter(problem -> !problem.isEmpty());
+    }
 }

@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.skep.protocol.control.ListRequest;
 import org.skep.protocol.extension.ExtensionStatus;
 import org.skep.protocol.file.FileReference;
+import org.skep.protocol.plugin.PluginList;
 import org.skep.protocol.plugin.SwarmPlugin;
 
 /**
@@ -37,36 +39,36 @@ public record Plugins(
     }
 
     /**
-     * Adds a plug-in to the swarm. The nodes install it asynchronously. If this method fails, the swarm is unchanged.
+     * Installs the plug-ins without an ID, and starts an update of the others. The nodes apply the change
+     * asynchronously. If this method fails, the swarm is unchanged.
      *
-     * @param plugin the name, and the metadata from the jar's manifest
-     * @throws org.skep.api.SkepException {@code NAME_CONFLICT} if the name or the bundle is already installed;
-     *     {@code TOO_FEW_COPIES} if the jar cannot be replicated to a majority of the managers
+     * @param jars the jar of each plug-in
+     * @throws org.skep.api.SkepException {@code NAME_CONFLICT} if a name or a bundle is already installed;
+     *     {@code TOO_FEW_COPIES} if a jar cannot be replicated to a majority of the managers
      */
-    public SwarmPlugin install(SwarmPlugin plugin, byte[] jar) {
-        SwarmPlugin complete = withFile(plugin, jar);
-        return api.call(leader -> leader.createPlugin(complete));
+    public List<SwarmPlugin> change(List<SwarmPlugin> plugins, List<byte[]> jars) {
+        // Validate first, so that managers do not replicate a jar that the swarm would reject.
+        List<SwarmPlugin> installed = list();
+        plugins.forEach(plugin -> validate.accept(installed, plugin));
+        return change(IntStream.range(0, plugins.size())
+                .mapToObj(i -> plugins.get(i).toBuilder()
+                        .setFile(replicateJar.apply(jars.get(i)))
+                        .build())
+                .toList());
     }
 
-    /**
-     * Starts an update of a plug-in, which the leader continues. If this method fails, the swarm is unchanged.
-     *
-     * @param plugin the ID, and the metadata from the new jar's manifest
-     * @throws org.skep.api.SkepException {@code NOT_FOUND}; {@code TOO_FEW_COPIES} if the jar cannot be replicated to a
-     *     majority of the managers
-     */
-    public SwarmPlugin update(SwarmPlugin plugin, byte[] jar) {
-        SwarmPlugin complete = withFile(plugin, jar);
-        return api.call(leader -> leader.updatePlugin(complete));
-    }
-
-    /**
-     * Replicates the jar, and returns the plug-in with a reference to the jar. Validates the plug-in first, so that
-     * managers do not replicate a jar that the swarm would reject.
-     */
-    private SwarmPlugin withFile(SwarmPlugin plugin, byte[] jar) {
-        validate.accept(list(), plugin);
-        return plugin.toBuilder().setFile(replicateJar.apply(jar)).build();
+    /** Like the other method, for jars that the managers have. */
+    public List<SwarmPlugin> change(List<SwarmPlugin> plugins) {
+        if (plugins.size() > 1) {
+            return api.call(leader -> leader.changePlugins(
+                            PluginList.newBuilder().addAllPlugins(plugins).build()))
+                    .getPluginsList();
+        }
+        // A leader of Skep 0.4 has only these calls.
+        SwarmPlugin only = plugins.get(0);
+        SwarmPlugin stored =
+                api.call(leader -> only.getId().isEmpty() ? leader.createPlugin(only) : leader.updatePlugin(only));
+        return List.of(stored);
     }
 
     /**

@@ -4,6 +4,9 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
@@ -26,15 +29,33 @@ final class JarSource {
     @Option(
             names = "--sha256",
             paramLabel = "DIGEST",
-            description = "Expected SHA-256 digest of the JAR file; required for plain HTTP")
-    private String digest;
+            description = "Expected SHA-256 digest of each JAR file, in order; required for plain HTTP")
+    private List<String> digests = List.of();
 
     /** Returns the location for messages, without a query, which may contain a token. */
     static String name(String location) {
         return location.split("\\?", 2)[0];
     }
 
-    byte[] read(String location, MavenRepository repository, Session session) throws InterruptedException {
+    /** Returns the jars by {@link #name}, in order. */
+    Map<String, byte[]> read(List<String> locations, MavenRepository repository, Session session)
+            throws InterruptedException {
+        if (!digests.isEmpty() && digests.size() != locations.size()) {
+            throw invalid("the numbers of files and of --sha256 flags differ", "repeat --sha256 for each file");
+        }
+        Map<String, byte[]> jars = new LinkedHashMap<>();
+        for (int i = 0; i < locations.size(); i++) {
+            String name = name(locations.get(i));
+            // URLs may differ only in their queries.
+            jars.put(
+                    jars.containsKey(name) ? name + " (file " + (i + 1) + ")" : name,
+                    read(locations.get(i), digests.isEmpty() ? null : digests.get(i), repository, session));
+        }
+        return jars;
+    }
+
+    private byte[] read(String location, String digest, MavenRepository repository, Session session)
+            throws InterruptedException {
         byte[] jar = location.matches("(https?://|mvn:).*")
                 ? download(toUrl(location, repository))
                 : session.read(location, MAX_SIZE);
@@ -53,7 +74,7 @@ final class JarSource {
             throw invalid(
                     "the URL has no valid host name, or contains a login", "download the file, and pass the file");
         }
-        if (url.getScheme().equals("http") && digest == null) {
+        if (url.getScheme().equals("http") && digests.isEmpty()) {
             throw invalid("a download over plain HTTP requires --sha256", "add the flag, or use HTTPS");
         }
         return new JarDownload(url, MAX_SIZE, TIMEOUT).run();

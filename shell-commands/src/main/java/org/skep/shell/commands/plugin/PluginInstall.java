@@ -1,6 +1,10 @@
 package org.skep.shell.commands.plugin;
 
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -29,15 +33,18 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("plugin install")
 @Needs(Permission.MANAGE_PLUGINS)
-@Command(name = "install", description = "Install a plugin on every node of the swarm")
+@Command(name = "install", description = "Install one or more plugins on every node of the swarm")
 public final class PluginInstall implements ShellCommand {
 
     @Recorded
-    @Parameters(paramLabel = "FILE|URL|-", description = JarSource.HELP)
-    private String file;
+    @Parameters(arity = "1..*", paramLabel = "FILE|URL|-", description = JarSource.HELP)
+    private List<String> files;
 
     @Recorded
-    @Option(names = "--name", paramLabel = "NAME", description = "Plugin name (default: the bundle's name)")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Name of the first plugin (default: the bundle's name)")
     private String name = "";
 
     @Mixin
@@ -63,20 +70,31 @@ public final class PluginInstall implements ShellCommand {
 
     @Override
     public Outcome run(Session session) throws InterruptedException {
-        byte[] jar = source.read(file, repository, session);
-        // bundles.check() validates the JAR file and returns the metadata of its bundle.
-        SwarmPlugin plugin = withBundleMetadata(SwarmPlugin.newBuilder(), bundles.check(JarSource.name(file), jar));
-        SwarmPlugin named = plugin.toBuilder()
-                .setName(name.isEmpty() ? plugin.getBundle() : name)
-                .build();
-        Optional<SwarmPlugin> existing = ifNotExists.existing(() -> control.plugins().list().stream()
-                .filter(installed -> installed.getName().equals(named.getName()))
-                .findFirst());
-        if (existing.isPresent()) {
-            return keep(existing.get(), named, jar, session);
+        Map<String, byte[]> jars = source.read(files, repository, session);
+        Iterator<SwarmBundles.Description> descriptions = bundles.check(jars).iterator();
+        List<Outcome> outcomes = new ArrayList<>();
+        List<SwarmPlugin> plugins = new ArrayList<>();
+        List<byte[]> newJars = new ArrayList<>();
+        for (byte[] jar : jars.values()) {
+            SwarmBundles.Description bundle = descriptions.next();
+            boolean named = outcomes.isEmpty() && plugins.isEmpty() && !name.isEmpty();
+            SwarmPlugin plugin =
+                    withBundleMetadata(SwarmPlugin.newBuilder().setName(named ? name : bundle.name()), bundle);
+            Optional<SwarmPlugin> existing = ifNotExists.existing(() -> control.plugins().list().stream()
+                    .filter(installed -> installed.getName().equals(plugin.getName()))
+                    .findFirst());
+            if (existing.isPresent()) {
+                outcomes.add(keep(existing.get(), plugin, jar, session));
+            } else {
+                plugins.add(waitOptions.withStartTimeout(plugin));
+                newJars.add(jar);
+            }
         }
-        return waitOptions.apply(
-                control, session, () -> control.plugins().install(waitOptions.withStartTimeout(named), jar));
+        if (!plugins.isEmpty()) {
+            outcomes.add(
+                    waitOptions.apply(control, session, () -> control.plugins().change(plugins, newJars)));
+        }
+        return Outcome.each(outcomes, outcome -> outcome);
     }
 
     private Outcome keep(SwarmPlugin existing, SwarmPlugin requested, byte[] jar, Session session)
@@ -88,7 +106,7 @@ public final class PluginInstall implements ShellCommand {
                         "the file",
                         !existing.getFile().getDigest().endsWith(HexFormat.of().formatHex(Sha256.of(jar))))
                 .warn(session, "plugin " + existing.getName(), "see \"plugin update\"");
-        waitOptions.apply(control, session, () -> existing);
+        waitOptions.apply(control, session, () -> List.of(existing));
         return Outcome.text(existing.getName() + " " + existing.getVersion() + " is already installed, and runs on "
                 + PluginNodeStatus.formatRunningCount(
                                 PluginNodeStatus.of(existing, control.nodes().list()))

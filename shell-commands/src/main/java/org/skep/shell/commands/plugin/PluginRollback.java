@@ -1,5 +1,7 @@
 package org.skep.shell.commands.plugin;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -13,7 +15,6 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.PluginVersions;
-import org.skep.protocol.plugin.PluginVersion;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.shell.commands.completion.PluginNames;
 import picocli.CommandLine.Command;
@@ -50,11 +51,25 @@ public final class PluginRollback implements ShellCommand {
                             + plugin.getVersion(),
                     "install another version with \"plugin update " + plugin.getName() + " FILE\"");
         }
-        PluginVersion target =
-                PluginVersions.isUpdating(plugin) ? PluginVersions.current(plugin) : plugin.getPrevious();
-        // The managers still have the jar.
-        SwarmPlugin request =
-                waitOptions.withStartTimeout(PluginVersions.with(PluginVersions.withoutHistory(plugin), target));
-        return waitOptions.apply(control, session, () -> control.leader().call(leader -> leader.updatePlugin(request)));
+        boolean updating = PluginVersions.isUpdating(plugin);
+        // The managers still have the jars.
+        List<SwarmPlugin> requests = Stream.concat(
+                        Stream.of(plugin),
+                        control.plugins().list().stream()
+                                .filter(other ->
+                                        !other.getId().equals(plugin.getId()) && changedTogether(plugin, other)))
+                .map(each -> PluginVersions.with(
+                        PluginVersions.withoutHistory(each),
+                        updating ? PluginVersions.current(each) : each.getPrevious()))
+                .map(waitOptions::withStartTimeout)
+                .toList();
+        return waitOptions.apply(control, session, () -> control.plugins().change(requests));
+    }
+
+    private static boolean changedTogether(SwarmPlugin plugin, SwarmPlugin other) {
+        String update = plugin.getPrevious().getReplacedBy();
+        return PluginVersions.isUpdating(plugin)
+                ? PluginVersions.shareUpdate(plugin, other)
+                : !update.isEmpty() && update.equals(other.getPrevious().getReplacedBy());
     }
 }

@@ -1,9 +1,13 @@
 package org.skep.shell.commands.plugin;
 
+import java.util.List;
+import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
+import org.skep.api.ErrorCodes;
+import org.skep.api.SkepException;
 import org.skep.api.command.CommandName;
 import org.skep.api.command.Outcome;
 import org.skep.api.command.Recorded;
@@ -36,8 +40,12 @@ public final class PluginUpdate implements ShellCommand {
     private String reference;
 
     @Recorded
-    @Parameters(index = "1", paramLabel = "FILE|URL|-", description = JarSource.HELP)
-    private String file;
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "FILE|URL|-",
+            description = JarSource.HELP + "; further files update other plugins in the same step")
+    private List<String> files;
 
     @Mixin
     private JarSource source = new JarSource();
@@ -60,11 +68,27 @@ public final class PluginUpdate implements ShellCommand {
     @Override
     public Outcome run(Session session) throws InterruptedException {
         SwarmPlugin current = control.plugins().get(reference);
-        byte[] jar = source.read(file, repository, session);
-        // bundles.check() validates the JAR file and returns the metadata of its bundle.
-        SwarmPlugin next = PluginInstall.withBundleMetadata(
-                PluginVersions.withoutHistory(current).toBuilder(), bundles.check(JarSource.name(file), jar));
-        return waitOptions.apply(
-                control, session, () -> control.plugins().update(waitOptions.withStartTimeout(next), jar));
+        Map<String, byte[]> jars = source.read(files, repository, session);
+        List<SwarmBundles.Description> descriptions = bundles.check(jars);
+        boolean included =
+                descriptions.stream().anyMatch(bundle -> bundle.name().equals(current.getBundle()));
+        // Without a jar of the named plug-in, the validation rejects the first jar.
+        List<SwarmPlugin> next = descriptions.stream()
+                .map(bundle -> PluginInstall.withBundleMetadata(
+                        PluginVersions.withoutHistory(included ? findPlugin(bundle.name()) : current).toBuilder(),
+                        bundle))
+                .map(waitOptions::withStartTimeout)
+                .toList();
+        return waitOptions.apply(control, session, () -> control.plugins().change(next, List.copyOf(jars.values())));
+    }
+
+    private SwarmPlugin findPlugin(String bundle) {
+        return control.plugins().list().stream()
+                .filter(plugin -> plugin.getBundle().equals(bundle))
+                .findFirst()
+                .orElseThrow(() -> SkepException.state(
+                        ErrorCodes.NOT_FOUND,
+                        "cannot update " + bundle + ": it is not a plugin of the swarm",
+                        "add it with \"plugin install\" first"));
     }
 }

@@ -1,6 +1,7 @@
 package org.skep.shell.commands.plugin;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -46,10 +47,14 @@ public final class PluginWaitOptions {
                         .build();
     }
 
-    /** @param change stores the change, and returns the plug-in as the leader has stored it */
-    Outcome apply(Control control, Session session, Supplier<SwarmPlugin> change) throws InterruptedException {
+    /** @param change stores the change, and returns the plug-ins as the leader has stored them */
+    Outcome apply(Control control, Session session, Supplier<List<SwarmPlugin>> change) throws InterruptedException {
         List<Node> nodesBefore = control.nodes().list();
-        PluginProgress progress = new PluginProgress(control, session, change.get(), Optional.ofNullable(timeout));
-        return detach.isSet() ? progress.detach() : progress.await(nodesBefore);
+        List<Outcome> outcomes = new ArrayList<>();
+        for (SwarmPlugin plugin : change.get()) {
+            PluginProgress progress = new PluginProgress(control, session, plugin, Optional.ofNullable(timeout));
+            outcomes.add(detach.isSet() ? progress.detach() : progress.await(nodesBefore));
+        }
+        return outcomes.size() == 1 ? outcomes.get(0) : new Outcome.Several(outcomes, List.of());
     }
 }

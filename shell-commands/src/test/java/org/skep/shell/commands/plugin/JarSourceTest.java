@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,6 +74,7 @@ class JarSourceTest {
 
     private byte[] read(String location, String... flags) throws InterruptedException {
         return CommandLine.populateCommand(new JarSource(), flags)
-                .read(location, new MavenRepository(Optional.of(base)), new FakeSession());
+                .read(List.of(location), new MavenRepository(Optional.of(base)), new FakeSession())
+                .get(JarSource.name(location));
     }
 }

@@ -21,6 +21,13 @@ public interface SwarmBundles {
      */
     Description check(String file, byte[] jar);
 
+    /** Checks jars that may depend on each other, by file name. The descriptions have the order of the map. */
+    default List<Description> check(Map<String, byte[]> jars) {
+        return jars.entrySet().stream()
+                .map(jar -> check(jar.getKey(), jar.getValue()))
+                .toList();
+    }
+
     /** Lists the installed plug-in bundles and their status, by symbolic name. */
     Map<String, State> present();
 
@@ -40,6 +47,14 @@ public interface SwarmBundles {
     default void bring(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
             throws InterruptedException {
         bring(digest, jar);
+    }
+
+    /** Installs or updates several bundles, by digest. Skep's implementation changes all of them or none. */
+    default void bring(Map<String, byte[]> jars, Duration startTimeout, BooleanSupplier cancelled)
+            throws InterruptedException {
+        for (Map.Entry<String, byte[]> jar : jars.entrySet()) {
+            bring(jar.getKey(), jar.getValue(), startTimeout, cancelled);
+        }
     }
 
     /** Permits another attempt with a version that has failed with a different start timeout. */

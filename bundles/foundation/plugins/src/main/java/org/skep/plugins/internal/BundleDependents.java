@@ -10,8 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.ServiceReference;
-import org.osgi.framework.wiring.BundleCapability;
-import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.BundleWire;
 import org.osgi.framework.wiring.BundleWiring;
 import org.osgi.framework.wiring.FrameworkWiring;
@@ -58,35 +56,25 @@ final class BundleDependents {
         return bundle.getSymbolicName().equals("org.apache.felix.scr");
     }
 
-    /** Describes each requirement of other bundles that would be unsatisfied if the bundle were replaced or removed. */
-    Set<String> findBrokenRequirements(Bundle bundle, Optional<BundleRevision> replacement) {
-        return findBrokenWires(bundle, replacement)
+    /** Describes each requirement of other bundles that would be unsatisfied without these bundles. */
+    Set<String> findBrokenRequirements(List<Bundle> removed) {
+        return findBrokenWires(removed)
                 .map(wire -> wire.getRequirer().getSymbolicName() + " needs "
                         + BundleRequirements.describe(wire.getRequirement()))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    Stream<BundleWire> findBrokenWires(Bundle bundle, Optional<BundleRevision> replacement) {
-        return Optional.ofNullable(bundle.adapt(BundleWiring.class))
-                .map(current -> current.getProvidedWires(null))
-                .orElse(List.of())
-                .stream()
-                .filter(wire -> !wire.getRequirer().getBundle().equals(bundle)
-                        && BundleRequirements.isMandatory(wire.getRequirement())
-                        && !isStillProvided(wire, bundle, replacement));
-    }
-
-    private boolean isStillProvided(BundleWire wire, Bundle changed, Optional<BundleRevision> replacement) {
-        boolean byReplacement = replacement.stream()
-                .flatMap(revision -> revision.getDeclaredCapabilities(null).stream())
-                .anyMatch(wire.getRequirement()::matches);
-        return byReplacement
-                || wiring.findProviders(wire.getRequirement()).stream()
-                        .map(BundleCapability::getRevision)
-                        .map(BundleRevision::getBundle)
-                        .anyMatch(other -> !other.equals(changed)
-                                && replacement.stream()
-                                        .noneMatch(it -> it.getBundle().equals(other)));
+    Stream<BundleWire> findBrokenWires(List<Bundle> removed) {
+        return removed.stream()
+                .flatMap(bundle -> Optional.ofNullable(bundle.adapt(BundleWiring.class))
+                        .map(current -> current.getProvidedWires(null))
+                        .orElse(List.of())
+                        .stream())
+                .filter(wire -> !removed.contains(wire.getRequirer().getBundle())
+                        && BundleRequirements.isMandatory(wire.getRequirement()))
+                .filter(wire -> wiring.findProviders(wire.getRequirement()).stream()
+                        .allMatch(provider ->
+                                removed.contains(provider.getRevision().getBundle())));
     }
 
     static String names(Collection<Bundle> bundles) {

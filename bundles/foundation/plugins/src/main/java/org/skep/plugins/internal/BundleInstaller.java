@@ -2,10 +2,8 @@ package org.skep.plugins.internal;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -69,67 +67,33 @@ public final class BundleInstaller {
     }
 
     /** Installs and starts the bundle. If the bundle or one of its components fails, uninstalls the bundle again. */
-    synchronized List<String> install(BundleFile file, String location, Duration timeout, BooleanSupplier cancelled)
+    List<String> install(BundleFile file, String location, Duration timeout, BooleanSupplier cancelled)
             throws InterruptedException {
-        awaitFrameworkStart();
-        return locked(() -> installLocked(file, location, timeout, cancelled));
-    }
-
-    private List<String> installLocked(BundleFile file, String location, Duration timeout, BooleanSupplier cancelled) {
-        Bundle bundle;
-        try {
-            bundle = context.installBundle(location, file.stream());
-        } catch (BundleException e) {
-            throw failure(file + " cannot be installed", e);
-        }
-        try {
-            startComponents(bundle, Set.of(), timeout, cancelled);
-        } catch (SkepException e) {
-            throw undo(bundle, e, () -> {
-                stopFailed(bundle, e);
-                stopAndUninstall(bundle);
-            });
-        }
-        return report("installed", bundle);
+        return change(
+                List.of(new Replacement(file, location, Optional.empty(), PreviousVersion.UNAVAILABLE)),
+                timeout,
+                cancelled);
     }
 
     /** Updates a bundle. Rolls back if the new version or one of its components fails or blocks. */
     synchronized List<String> update(
             Bundle bundle, BundleFile file, PreviousVersion previous, Duration timeout, BooleanSupplier cancelled)
             throws InterruptedException {
-        awaitFrameworkStart();
-        return locked(() -> updateLocked(bundle, file, previous, timeout, cancelled));
+        if (restartsInstaller(bundle)) {
+            awaitFrameworkStart();
+            return locked(() -> updateOwnDependency(bundle, file, previous));
+        }
+        return change(
+                List.of(new Replacement(file, bundle.getLocation(), Optional.of(bundle), previous)),
+                timeout,
+                cancelled);
     }
 
-    private List<String> updateLocked(
-            Bundle bundle, BundleFile file, PreviousVersion previous, Duration timeout, BooleanSupplier cancelled)
+    /** Installs and updates bundles in one step. If a bundle fails or blocks, restores all bundles. */
+    synchronized List<String> change(List<Replacement> replacements, Duration timeout, BooleanSupplier cancelled)
             throws InterruptedException {
-        if (restartsInstaller(bundle)) {
-            return updateOwnDependency(bundle, file, previous);
-        }
-        // A bundle that an admin has stopped stays stopped.
-        boolean start = bundle.adapt(BundleStartLevel.class).isPersistentlyStarted();
-        Set<String> drivers = diagnostics.drivers(bundle).registered();
-        try {
-            replace(bundle, file + " cannot be installed", () -> bundle.update(file.stream()));
-            if (start) {
-                startComponents(bundle, drivers, timeout, cancelled);
-            }
-        } catch (SkepException e) {
-            throw undo(bundle, e, () -> {
-                previous.restoreFile();
-                stopFailed(bundle, e);
-                boolean blocked = BundleTasks.wasAborted(e) && tasks.isBlocked(file.name());
-                Bundle restored = blocked ? reinstall(bundle, file, previous) : bundle;
-                replace(restored, "the previous version cannot be restored", () -> previous.restore(restored));
-                if (start) {
-                    // The previous version must not fail because a user has chosen a short timeout.
-                    startComponents(
-                            restored, Set.of(), Collections.max(List.of(timeout, Plugins.START_TIMEOUT)), () -> false);
-                }
-            });
-        }
-        return report("updated", bundle);
+        awaitFrameworkStart();
+        return locked(() -> new BundleTransaction(context, this, diagnostics, replacements).run(timeout, cancelled));
     }
 
     /** While the daemon starts, the framework only queues the start of a bundle, so the result could not be checked. */
@@ -141,17 +105,20 @@ public final class BundleInstaller {
         }
     }
 
-    /** Leaves the bundle stopped, because a refresh would start the bundle on the framework's thread, without a timeout. */
-    private void replace(Bundle bundle, String failure, BundleTasks.Step replacement) {
-        stopTemporarily(bundle, STOP_TIMEOUT);
+    /** Leaves the bundles stopped, because a refresh would start them on the framework's thread, without a timeout. */
+    void replace(List<Bundle> bundles, String failure, BundleTasks.Step replacement) {
+        if (bundles.isEmpty()) {
+            return;
+        }
+        bundles.forEach(bundle -> stopTemporarily(bundle, STOP_TIMEOUT));
         tasks.run(
-                bundle.getSymbolicName(),
+                bundles.get(0).getSymbolicName(),
                 failure,
                 Duration.ofSeconds(2 * REFRESH_TIMEOUT_SECONDS),
                 GRACE_PERIOD,
                 () -> {
                     replacement.run();
-                    refresh(bundle, false);
+                    refresh(bundles, false);
                 });
     }
 
@@ -159,14 +126,12 @@ public final class BundleInstaller {
      * Installs a stopped bundle again, with a new ID. While a start is blocked, the component runtime keeps the names of
      * the components reserved for the old ID.
      */
-    private Bundle reinstall(Bundle bundle, BundleFile file, PreviousVersion previous) {
+    Bundle reinstall(Bundle bundle, BundleFile file) {
         String location = bundle.getLocation();
         int startLevel = bundle.adapt(BundleStartLevel.class).getStartLevel();
         synchronized (reinstallLock) {
-            replace(bundle, file + " cannot be uninstalled", bundle::uninstall);
-            if (previous == PreviousVersion.UNAVAILABLE) {
-                throw SkepException.state("BUNDLE_REFUSED", "the previous version is no longer available", "");
-            }
+            stopAndUninstall(bundle);
+
             try {
                 Bundle installed = context.installBundle(location, file.stream());
                 installed.adapt(BundleStartLevel.class).setStartLevel(startLevel);
@@ -192,7 +157,7 @@ public final class BundleInstaller {
                 .findFirst();
     }
 
-    private void stopAndUninstall(Bundle bundle) {
+    void stopAndUninstall(Bundle bundle) {
         stopTemporarily(bundle, STOP_TIMEOUT);
         try {
             bundle.uninstall();
@@ -201,13 +166,13 @@ public final class BundleInstaller {
         }
     }
 
-    private void stopFailed(Bundle bundle, SkepException failure) {
+    void stopFailed(Bundle bundle, SkepException failure) {
         stopTemporarily(bundle, BundleTasks.wasAborted(failure) ? BLOCKED_STOP_TIMEOUT : STOP_TIMEOUT);
     }
 
     /** A bundle that throws an exception, or that stops only after an interrupt, must still be replaceable. */
     private void stopTemporarily(Bundle bundle, Duration timeout) {
-        if (BundleStates.isStopped(bundle)) {
+        if (BundleStates.isStopped(bundle) || bundle.getState() == Bundle.UNINSTALLED) {
             return;
         }
         try {
@@ -232,7 +197,7 @@ public final class BundleInstaller {
             bundle.update(file.stream());
         } catch (BundleException e) {
             throw undo(
-                    bundle,
+                    List.of(bundle),
                     failure(file + " failed to start", e),
                     () -> tasks.run(
                             file.name(),
@@ -245,17 +210,15 @@ public final class BundleInstaller {
                                 bundle.start(Bundle.START_ACTIVATION_POLICY);
                             }));
         } finally {
-            refresh(bundle, true);
+            refresh(List.of(bundle), true);
         }
         return List.of("updated " + file);
     }
 
     /**
      * Starts the bundle, and activates each component that this node can run. The caller holds {@link #bundlesLock}.
-     *
-     * @param drivers the drivers that the previous version had registered
      */
-    private void startComponents(Bundle bundle, Set<String> drivers, Duration timeout, BooleanSupplier cancelled) {
+    void startComponents(Bundle bundle, Duration timeout, BooleanSupplier cancelled) {
         String failure = name(bundle) + " failed to start";
         ServiceActivator activator = new ServiceActivator(bundle, diagnostics);
         // Skep's own components rely on late activation to avoid cycles.
@@ -283,10 +246,7 @@ public final class BundleInstaller {
         Optional<String> problem = Stream.concat(faults.stream(), activator.problems().stream())
                 .findFirst()
                 .or(() -> diagnostics.findUnloadedComponents(bundle))
-                .or(declared::findUnnamed)
-                .or(() -> declared.findLost(drivers)
-                        .map(driver -> "the " + driver + " is not available: "
-                                + String.join("; ", diagnostics.diagnose(bundle))));
+                .or(declared::findUnnamed);
         // The next daemon repeats a persistent start without a timeout, so a start that may block stays transient.
         if (problem.isEmpty() || !tasks.isBlocked(bundle.getSymbolicName())) {
             tasks.run(
@@ -297,18 +257,27 @@ public final class BundleInstaller {
                     () -> bundle.start(Bundle.START_ACTIVATION_POLICY));
         }
         if (problem.isPresent()) {
-            throw SkepException.external(
-                    "BUNDLE_REFUSED", failure + ": " + problem.get().replace(" failed to start: ", ": "), "", null);
+            throw startFailure(bundle, problem.get());
         }
     }
 
+    static SkepException startFailure(Bundle bundle, String problem) {
+        return SkepException.external(
+                "BUNDLE_REFUSED",
+                name(bundle) + " failed to start: " + problem.replace(" failed to start: ", ": "),
+                "",
+                null);
+    }
+
     /** Runs the step that undoes a failed change. Returns the failure, or a new failure if the step fails too. */
-    private SkepException undo(Bundle bundle, SkepException failure, Runnable step) {
+    static SkepException undo(List<Bundle> bundles, SkepException failure, Runnable step) {
         try {
             step.run();
             return failure;
         } catch (SkepException e) {
-            String hint = bundle.getState() == Bundle.STARTING || bundle.getState() == Bundle.STOPPING
+            String hint = bundles.stream()
+                            .anyMatch(bundle ->
+                                    bundle.getState() == Bundle.STARTING || bundle.getState() == Bundle.STOPPING)
                     ? "restart skepd on that node"
                     : "install a version that starts";
             return new SkepException(
@@ -330,7 +299,7 @@ public final class BundleInstaller {
             String name = name(bundle);
             boolean restartsInstaller = restartsInstaller(bundle);
             stopAndUninstall(bundle);
-            refresh(bundle, restartsInstaller);
+            refresh(List.of(bundle), restartsInstaller);
             return List.of("uninstalled " + name);
         });
     }
@@ -339,10 +308,10 @@ public final class BundleInstaller {
     List<String> start(Bundle bundle, Duration timeout) {
         return locked(() -> {
             try {
-                startComponents(bundle, Set.of(), timeout, () -> false);
+                startComponents(bundle, timeout, () -> false);
             } catch (SkepException e) {
                 // A bundle whose start is blocked must not look active.
-                throw BundleTasks.wasAborted(e) ? undo(bundle, e, () -> stopFailed(bundle, e)) : e;
+                throw BundleTasks.wasAborted(e) ? undo(List.of(bundle), e, () -> stopFailed(bundle, e)) : e;
             }
             return report("started", bundle);
         });
@@ -378,20 +347,20 @@ public final class BundleInstaller {
                 || new BundleDependents(wiring).findWiredDependents(bundle).contains(context.getBundle());
     }
 
-    private void refresh(Bundle bundle, boolean restartsInstaller) throws InterruptedException {
+    private void refresh(List<Bundle> bundles, boolean restartsInstaller) throws InterruptedException {
         CountDownLatch done = new CountDownLatch(1);
-        wiring.refreshBundles(List.of(bundle), event -> done.countDown());
+        wiring.refreshBundles(bundles, event -> done.countDown());
         // Do not wait if the refresh restarts this installer.
         if (!restartsInstaller && !done.await(REFRESH_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             throw SkepException.state(
                     "BUNDLE_SLOW",
-                    "the bundles that depend on " + bundle.getSymbolicName() + " have not restarted after "
+                    "the bundles that depend on " + BundleDependents.names(bundles) + " have not restarted after "
                             + REFRESH_TIMEOUT_SECONDS + " seconds",
                     "run 'bundle diag' for details");
         }
     }
 
-    private List<String> report(String action, Bundle bundle) {
+    List<String> report(String action, Bundle bundle) {
         List<String> report = new ArrayList<>();
         report.add(action + " " + name(bundle) + " as bundle " + bundle.getBundleId());
         report.addAll(diagnostics.diagnose(bundle));

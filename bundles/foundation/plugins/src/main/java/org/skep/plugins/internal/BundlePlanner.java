@@ -4,16 +4,15 @@ import static org.skep.plugins.internal.BundleInstaller.failure;
 import static org.skep.plugins.internal.BundleInstaller.name;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
-import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.FrameworkWiring;
+import org.osgi.service.resolver.ResolutionException;
 import org.skep.api.SkepException;
 
 /** Checks a change of a bundle without making the change, and lists the effects on other bundles. */
@@ -40,7 +39,8 @@ final class BundlePlanner {
                         "use bundle update " + bundle.getBundleId() + " to replace it");
             }
         }
-        return dryRun(file, Optional.empty(), candidate -> List.of("install " + file + ": nothing else restarts"));
+        requireResolvable(List.of(file), List.of());
+        return List.of("install " + file + ": nothing else restarts");
     }
 
     /** Checks that the new version can be resolved, and returns the update plan with its effect on other bundles. */
@@ -51,20 +51,11 @@ final class BundlePlanner {
                     file.file() + " is " + file + ", not a version of " + bundle.getSymbolicName(),
                     "use bundle install for a new bundle");
         }
-        return dryRun(file, Optional.of(bundle), candidate -> {
-            BundleDependents dependents = new BundleDependents(wiring);
-            Set<String> broken = dependents.findBrokenRequirements(bundle, Optional.of(candidate));
-            if (!broken.isEmpty()) {
-                throw SkepException.state(
-                        "BUNDLE_NEEDED",
-                        file + " no longer provides what other bundles require: " + String.join("; ", broken),
-                        "nothing has changed");
-            }
-            List<String> plan = new ArrayList<>();
-            plan.add("update " + bundle.getSymbolicName() + " from " + bundle.getVersion() + " to " + file.version());
-            plan.addAll(effects(bundle, dependents));
-            return plan;
-        });
+        requireResolvable(List.of(file), List.of(bundle));
+        List<String> plan = new ArrayList<>();
+        plan.add("update " + bundle.getSymbolicName() + " from " + bundle.getVersion() + " to " + file.version());
+        plan.addAll(effects(bundle, new BundleDependents(wiring)));
+        return plan;
     }
 
     List<String> planStop(Bundle bundle) {
@@ -76,13 +67,13 @@ final class BundlePlanner {
 
     Set<String> dependents(Bundle bundle) {
         return new BundleDependents(wiring)
-                .findBrokenWires(bundle, Optional.empty())
+                .findBrokenWires(List.of(bundle))
                 .map(wire -> wire.getRequirer().getSymbolicName())
                 .collect(Collectors.toSet());
     }
 
     List<String> planUninstall(Bundle bundle) {
-        Set<String> broken = new BundleDependents(wiring).findBrokenRequirements(bundle, Optional.empty());
+        Set<String> broken = new BundleDependents(wiring).findBrokenRequirements(List.of(bundle));
         if (!broken.isEmpty()) {
             throw SkepException.state(
                     "BUNDLE_NEEDED",
@@ -96,36 +87,63 @@ final class BundlePlanner {
     }
 
     /**
-     * Installs the candidate temporarily, and runs the planner on the candidate. The candidate is neither resolved nor
-     * started.
+     * Checks that the files, and the dependents of the replaced bundles, can be resolved together. The files are
+     * installed temporarily, but neither resolved nor started.
      */
-    private List<String> dryRun(
-            BundleFile file, Optional<Bundle> replaced, Function<BundleRevision, List<String>> planner) {
-        return installer.locked(() -> dryRunLocked(file, replaced, planner));
+    void requireResolvable(Collection<BundleFile> files, List<Bundle> replaced) {
+        installer.locked(() -> {
+            List<Bundle> candidates = new ArrayList<>();
+            try {
+                for (BundleFile file : files) {
+                    Bundle candidate = installCandidate(file);
+                    if (candidates.contains(candidate)) {
+                        throw SkepException.user(
+                                "BUNDLE_EXISTS", "two files contain the bundle " + file.name(), "omit one file");
+                    }
+                    candidates.add(candidate);
+                }
+                return new TrialResolution(context, candidates, replaced).resolve();
+            } catch (ResolutionException e) {
+                throw explain(e, candidates, replaced);
+            } finally {
+                candidates.forEach(BundlePlanner::remove);
+            }
+        });
     }
 
-    private List<String> dryRunLocked(
-            BundleFile file, Optional<Bundle> replaced, Function<BundleRevision, List<String>> planner) {
-        Bundle candidate;
+    private Bundle installCandidate(BundleFile file) {
+
         try {
-            candidate = context.installBundle("trial:" + file.name(), file.stream());
+            return context.installBundle("trial:" + file.name(), file.stream());
         } catch (BundleException e) {
             throw failure(file.file() + " is not a bundle", e);
         }
-        try {
-            List<String> missing = new BundleRequirements(
-                            wiring, other -> replaced.stream().noneMatch(other::equals))
-                    .missing(candidate);
+    }
+
+    /** The resolver's own message has only the first cause, as an LDAP filter. */
+    private SkepException explain(ResolutionException failure, List<Bundle> candidates, List<Bundle> replaced) {
+        BundleRequirements requirements = new BundleRequirements(wiring, other -> !replaced.contains(other));
+        for (Bundle candidate : candidates) {
+            List<String> missing = requirements.missing(candidate);
             if (!missing.isEmpty()) {
-                throw SkepException.state(
+                return SkepException.state(
                         "BUNDLE_UNRESOLVED",
-                        file + " cannot be resolved: no bundle provides " + String.join("; ", missing),
+                        name(candidate) + " cannot be resolved: no bundle provides " + String.join("; ", missing),
                         "nothing has changed");
             }
-            return planner.apply(candidate.adapt(BundleRevision.class));
-        } finally {
-            remove(candidate);
         }
+        String names = candidates.stream().map(BundleInstaller::name).collect(Collectors.joining(", "));
+        Set<String> broken = new BundleDependents(wiring).findBrokenRequirements(replaced);
+        return broken.isEmpty()
+                ? SkepException.state(
+                        "BUNDLE_UNRESOLVED",
+                        names + " cannot be resolved: "
+                                + failure.getMessage().lines().findFirst().orElse(""),
+                        "nothing has changed")
+                : SkepException.state(
+                        "BUNDLE_NEEDED",
+                        names + " no longer provides what other bundles require: " + String.join("; ", broken),
+                        "nothing has changed");
     }
 
     private static void remove(Bundle candidate) {

@@ -1,6 +1,9 @@
 package org.skep.plugins.internal;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +36,8 @@ public final class LocalSwarmBundles implements SwarmBundles {
      */
     private final Map<String, FailedUpdate> failedUpdates = new ConcurrentHashMap<>();
 
-    private record FailedUpdate(String digest, Duration startTimeout, SkepException reason) {}
+    /** @param attempt the digests of all jars that were tried together */
+    private record FailedUpdate(String digest, Set<String> attempt, Duration startTimeout, SkepException reason) {}
 
     @Activate
     public LocalSwarmBundles(
@@ -50,23 +54,32 @@ public final class LocalSwarmBundles implements SwarmBundles {
     /** Checks that the jar can be installed as a swarm plug-in, without installing it. */
     @Override
     public Description check(String file, byte[] jar) {
-        BundleFile bundle = BundleFile.of(file, jar);
-        installer.locked(() -> validate(bundle));
-        return new Description(bundle.name(), bundle.version().toString(), bundle.summary());
+        return check(Map.of(file, jar)).get(0);
     }
 
-    /**
-     * Checks that the file can be installed, or can update the installed plug-in.
-     *
-     * @return the installed bundle with the same symbolic name, if any
-     */
-    private Optional<Bundle> validate(BundleFile file) {
+    @Override
+    public List<Description> check(Map<String, byte[]> jars) {
+        List<BundleFile> all = jars.entrySet().stream()
+                .map(jar -> BundleFile.of(jar.getKey(), jar.getValue()))
+                .toList();
+        validate(all);
+        return all.stream()
+                .map(file -> new Description(file.name(), file.version().toString(), file.summary()))
+                .toList();
+    }
+
+    private void validate(Collection<BundleFile> all) {
+        installer.locked(() -> {
+            planner.requireResolvable(
+                    all,
+                    all.stream().flatMap(file -> findReplaced(file).stream()).toList());
+            return null;
+        });
+    }
+
+    private Optional<Bundle> findReplaced(BundleFile file) {
         Optional<Bundle> existing = installer.find(file.name());
-        if (existing.isEmpty()) {
-            planner.planInstall(file);
-        } else if (files.isSwarmPlugin(existing.get())) {
-            planner.planUpdate(existing.get(), file);
-        } else {
+        if (existing.isPresent() && !files.isSwarmPlugin(existing.get())) {
             throw SkepException.state(
                     "BUNDLE_EXISTS",
                     file.name() + " is already installed on this node, but not as a swarm plug-in: bundle "
@@ -113,55 +126,80 @@ public final class LocalSwarmBundles implements SwarmBundles {
 
     /** Installs the plug-in, or updates it if another version is installed. */
     @Override
-    public synchronized void bring(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
+    public void bring(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
             throws InterruptedException {
-        BundleFile file = BundleFile.of("the jar", jar);
-        if (cancelled.getAsBoolean()) {
-            throw BundleTasks.cancelled(file + " was not installed");
-        }
-        FailedUpdate previousFailure = failedUpdates.get(file.name());
-        if (previousFailure != null
-                && previousFailure.digest().equals(digest)
-                && (installer.find(file.name()).isPresent() || installer.isBlocked(file.name()))) {
-            throw previousFailure.reason();
-        }
-        Optional<Bundle> existing = installer.locked(() -> validate(file));
-        if (existing.filter(BundleStates::isRunning).isPresent()
-                && files.digest(file.name()).equals(digest)) {
-            // The swarm has rolled back an update that this node had already undone.
-            failedUpdates.remove(file.name());
-            return;
-        }
-        files.change(file.name(), () -> {
-            replace(existing, file, digest, startTimeout, cancelled);
-            return file;
-        });
-        // Record the digest only when the launcher can no longer restore the previous jar.
-        files.markAsSwarmPlugin(file.name(), digest);
+        bring(Map.of(digest, jar), startTimeout, cancelled);
     }
 
-    private void replace(
-            Optional<Bundle> existing, BundleFile file, String digest, Duration startTimeout, BooleanSupplier cancelled)
+    @Override
+    public synchronized void bring(Map<String, byte[]> jars, Duration startTimeout, BooleanSupplier cancelled)
             throws InterruptedException {
-        PreviousVersion previous = files.saveSwarmPlugin(file);
-        if (existing.isPresent()) {
-            try {
-                installer.update(existing.get(), file, previous, startTimeout, cancelled);
-            } catch (SkepException e) {
-                recordFailure(file.name(), new FailedUpdate(digest, startTimeout, e));
-                throw e;
+        if (cancelled.getAsBoolean()) {
+            throw BundleTasks.cancelled("the plug-in was not installed");
+        }
+        Map<BundleFile, String> digests = new LinkedHashMap<>();
+        jars.forEach((digest, jar) -> {
+            BundleFile file = BundleFile.of("the jar", jar);
+            // A failure to undo an update can leave the right jar stopped.
+            boolean usable = installer
+                    .find(file.name())
+                    .filter(bundle -> BundleStates.isRunning(bundle) || !failedUpdates.containsKey(file.name()))
+                    .isPresent();
+            if (usable && files.digest(file.name()).equals(digest)) {
+                // The swarm may have rolled back an update that this node had already undone.
+                failedUpdates.remove(file.name());
+            } else {
+                digests.put(file, digest);
             }
-        } else {
-            try {
-                installer.install(file, PluginFiles.location(file.name()), startTimeout, cancelled);
-            } catch (SkepException e) {
-                files.delete(file.name());
-                // Each further attempt would block another thread.
-                if (installer.isBlocked(file.name())) {
-                    recordFailure(file.name(), new FailedUpdate(digest, startTimeout, e));
+        });
+        if (digests.isEmpty()) {
+            return;
+        }
+        List<String> names = digests.keySet().stream().map(BundleFile::name).toList();
+        FailedUpdate failure = failedUpdates.get(names.get(0));
+        if (failure != null && failure.attempt().equals(Set.copyOf(digests.values())) && isRetryHarmful(names)) {
+            throw failure.reason();
+        }
+        validate(digests.keySet());
+        files.change(names, () -> {
+            replace(digests, startTimeout, cancelled);
+            return null;
+        });
+        // Record the digests only when the launcher can no longer restore the previous jars.
+        digests.forEach((file, digest) -> files.markAsSwarmPlugin(file.name(), digest));
+    }
+
+    /** Each attempt stops a running version, or blocks another thread. */
+    private boolean isRetryHarmful(List<String> names) {
+        return names.stream().anyMatch(name -> installer.find(name).isPresent() || installer.isBlocked(name));
+    }
+
+    private void replace(Map<BundleFile, String> digests, Duration startTimeout, BooleanSupplier cancelled)
+            throws InterruptedException {
+        List<Replacement> replacements = new ArrayList<>();
+        try {
+            for (BundleFile file : digests.keySet()) {
+                replacements.add(new Replacement(
+                        file,
+                        PluginFiles.location(file.name()),
+                        installer.locked(() -> findReplaced(file)),
+                        files.saveSwarmPlugin(file)));
+            }
+            installer.change(replacements, startTimeout, cancelled);
+        } catch (SkepException e) {
+            for (Replacement replacement : replacements) {
+                if (replacement.existing().isEmpty()) {
+                    files.delete(replacement.file().name());
+                } else if (replacements.size() < digests.size()) {
+                    replacement.previous().restoreFile();
                 }
-                throw e;
             }
+            // A jar that could not be stored has not been tried.
+            if (replacements.size() == digests.size()) {
+                digests.forEach((file, digest) -> recordFailure(
+                        file.name(), new FailedUpdate(digest, Set.copyOf(digests.values()), startTimeout, e)));
+            }
+            throw e;
         }
         failedUpdates.clear();
     }

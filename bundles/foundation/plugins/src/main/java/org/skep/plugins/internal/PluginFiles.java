@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
@@ -86,6 +87,14 @@ final class PluginFiles {
         }
         deletePrevious(name, previous);
         return result;
+    }
+
+    /** Like the other method, for several plug-ins. */
+    <T> T change(List<String> names, BundleInstaller.Action<T, InterruptedException> change)
+            throws InterruptedException {
+        return names.isEmpty()
+                ? change.run()
+                : change(names.get(0), () -> change(names.subList(1, names.size()), change));
     }
 
     private static void deletePrevious(String name, Path previous) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -259,5 +260,46 @@ class LocalSwarmBundlesTest {
                     throw failure;
                 }))
                 .isSameAs(failure);
+    }
+
+    private static Map<String, byte[]> pair(int version, TestJar driver) {
+        return new TreeMap<>(Map.of(
+                "driver" + version,
+                driver.importing("p;version=\"[%d,%d)\"".formatted(version, version + 1))
+                        .bytes(),
+                "lib" + version,
+                TestJar.of("lib", version + ".0.0")
+                        .exporting("p;version=" + version)
+                        .bytes()));
+    }
+
+    @Test
+    void changesAllBundlesOrNone() throws Exception {
+        bundles.bring(pair(1, TestJar.of("driver", "1.0.0")), Plugins.START_TIMEOUT, () -> false);
+        Map<String, byte[]> broken = pair(2, TestJar.of("driver", "2.0.0").with("Bundle-Activator", "p.Missing"));
+
+        assertThatThrownBy(() -> bundles.bring(broken, Plugins.START_TIMEOUT, () -> false))
+                .hasMessageStartingWith("driver 2.0.0 failed to start");
+        assertThat(List.of("lib", "driver"))
+                .map(framework::bundle)
+                .allMatch(bundle -> bundle.getVersion().getMajor() == 1 && BundleStates.isRunning(bundle));
+
+        bundles.bring(pair(3, TestJar.of("driver", "3.0.0")), Plugins.START_TIMEOUT, () -> false);
+        assertThat(bundles.present())
+                .isEqualTo(Map.of("lib", new State("lib3", ""), "driver", new State("driver3", "")));
+    }
+
+    @Test
+    void refusesBundleThatWouldSeeTwoVersionsOfAPackage() {
+        Map<String, byte[]> jars = Map.of(
+                "old.jar",
+                TestJar.of("old", "1.0.0").exporting("p;version=1,q;uses:=p").bytes(),
+                "new.jar",
+                TestJar.of("new", "1.0.0").exporting("p;version=2").bytes(),
+                "user.jar",
+                TestJar.of("user", "1.0.0").importing("q,p;version=2").bytes());
+
+        assertThatThrownBy(() -> bundles.check(jars)).hasMessageContaining("Uses constraint violation");
+        assertThat(framework.context().getBundles()).hasSize(1);
     }
 }

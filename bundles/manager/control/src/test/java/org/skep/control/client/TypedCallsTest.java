@@ -234,14 +234,15 @@ class TypedCallsTest {
                 () -> false);
         SwarmPlugin wanted =
                 SwarmPlugin.newBuilder().setName("x").setBundle("b").build();
-        plugins.install(wanted, new byte[3]);
+        plugins.change(List.of(wanted), List.of(new byte[3]));
         assertThat(requests).containsExactly("ListPlugins", "CreatePlugin name: \"x\" bundle: \"b\" file { size: 3 }");
 
         SwarmPlugin present = wanted.toBuilder().setId("i").build();
         answers.put("ListPlugins", PluginList.newBuilder().addPlugins(present).build());
-        plugins.update(present, new byte[4]);
+        plugins.change(List.of(present), List.of(new byte[4]));
         assertThat(requests).last().isEqualTo("UpdatePlugin id: \"i\" name: \"x\" bundle: \"b\" file { size: 4 }");
-        assertThatThrownBy(() -> plugins.install(wanted, new byte[5])).hasMessageContaining("plugin x already exists");
+        assertThatThrownBy(() -> plugins.change(List.of(wanted), List.of(new byte[5])))
+                .hasMessageContaining("plugin x already exists");
         assertThat(copied).hasSize(2);
     }
 

@@ -6,22 +6,17 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
 import org.skep.agent.support.RetryingReconciler;
-import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
 import org.skep.protocol.plugin.HostPlugin;
 import org.skep.protocol.plugin.SwarmPlugin;
 import org.skep.protocol.session.WorkerSession;
 import org.skep.store.loop.Loop;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the swarm's plug-ins installed on this node. Methods must be called on the agent's event loop, unless
  * documented otherwise.
  */
 public final class PluginReconciler {
-
-    private static final Logger LOG = LoggerFactory.getLogger(PluginReconciler.class);
 
     private final RetryingReconciler<List<SwarmPlugin>, List<HostPlugin>> reconciler;
 
@@ -62,13 +57,6 @@ public final class PluginReconciler {
 
     /** Uninstalls all plug-ins when the node leaves its swarm. May block, and may be called from any thread. */
     public static void removeAll(SwarmBundles bundles) throws InterruptedException {
-        // present() lists the installed plug-in bundles by name.
-        for (String name : bundles.present().keySet()) {
-            try {
-                bundles.remove(name);
-            } catch (SkepException e) {
-                LOG.warn("Cannot uninstall plug-in {} while leaving the swarm: {}", name, e.line());
-            }
-        }
+        PluginSync.remove(bundles, bundles.present().keySet());
     }
 }

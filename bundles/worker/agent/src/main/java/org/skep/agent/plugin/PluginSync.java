@@ -1,9 +1,12 @@
 package org.skep.agent.plugin;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -38,20 +41,22 @@ record PluginSync(SwarmBundles bundles, WorkerSession session, Predicate<String>
         // present() lists the installed plug-in bundles by name.
         Set<String> obsolete = new TreeSet<>(bundles.present().keySet());
         obsolete.removeAll(desiredBundleNames);
-        while (!obsolete.isEmpty()) {
-            // A library can be removed only after the plug-ins that need the library.
-            String name = obsolete.stream()
-                    .filter(each -> Collections.disjoint(bundles.dependents(each), obsolete))
-                    .findFirst()
-                    .orElse(obsolete.iterator().next());
-            obsolete.remove(name);
-            remove(name);
+        remove(bundles, obsolete);
+        Map<String, SwarmBundles.State> states = new HashMap<>();
+        for (List<SwarmPlugin> group : desired.stream()
+                .collect(Collectors.groupingBy(PluginVersions::group, LinkedHashMap::new, Collectors.toList()))
+                .values()) {
+            String problem = install(group).orElse("it was removed during the installation");
+            Map<String, SwarmBundles.State> present = bundles.present();
+            group.forEach(plugin -> states.put(
+                    plugin.getId(),
+                    isInstalled(plugin, present)
+                            ? present.get(plugin.getBundle())
+                            : new SwarmBundles.State("", problem)));
         }
-        List<HostPlugin> statuses = new ArrayList<>();
-        for (SwarmPlugin plugin : desired) {
-            statuses.add(status(plugin, install(plugin)));
-        }
-        return statuses;
+        return desired.stream()
+                .map(plugin -> status(plugin, states.get(plugin.getId())))
+                .toList();
     }
 
     private static HostPlugin status(SwarmPlugin plugin, SwarmBundles.State state) {
@@ -73,7 +78,20 @@ record PluginSync(SwarmBundles bundles, WorkerSession session, Predicate<String>
         return message.substring(0, Math.min(MAX_PROBLEM_LENGTH, message.length()));
     }
 
-    private void remove(String name) throws InterruptedException {
+    static void remove(SwarmBundles bundles, Set<String> names) throws InterruptedException {
+        Set<String> remaining = new TreeSet<>(names);
+        while (!remaining.isEmpty()) {
+            // A library can be removed only after the plug-ins that need the library.
+            String name = remaining.stream()
+                    .filter(each -> Collections.disjoint(bundles.dependents(each), remaining))
+                    .findFirst()
+                    .orElse(remaining.iterator().next());
+            remaining.remove(name);
+            remove(bundles, name);
+        }
+    }
+
+    private static void remove(SwarmBundles bundles, String name) throws InterruptedException {
         try {
             bundles.remove(name);
             LOG.info("Uninstalled {}, which is no longer a plug-in of the swarm", name);
@@ -82,31 +100,39 @@ record PluginSync(SwarmBundles bundles, WorkerSession session, Predicate<String>
         }
     }
 
-    /** Installs or updates the plug-in, unless the jar with the desired digest is already installed. */
-    private SwarmBundles.State install(SwarmPlugin plugin) throws InterruptedException {
-        String digest = plugin.getFile().getDigest();
-        Duration startTimeout = PluginVersions.startTimeout(PluginVersions.current(plugin));
+    private static boolean isInstalled(SwarmPlugin plugin, Map<String, SwarmBundles.State> present) {
+        SwarmBundles.State state = present.get(plugin.getBundle());
+        return state != null && state.digest().equals(plugin.getFile().getDigest());
+    }
+
+    /** Installs or updates the plug-ins in one step, unless all desired jars are installed. Returns the error. */
+    private Optional<String> install(List<SwarmPlugin> group) throws InterruptedException {
+        Duration startTimeout = Collections.max(group.stream()
+                .map(PluginVersions::current)
+                .map(PluginVersions::startTimeout)
+                .toList());
+        String names = group.stream()
+                .map(plugin -> plugin.getBundle() + " " + plugin.getVersion())
+                .collect(Collectors.joining(", "));
         try {
-            bundles.allowRetry(plugin.getBundle(), startTimeout);
-            SwarmBundles.State installed = bundles.present().get(plugin.getBundle());
-            if (installed == null || !installed.digest().equals(digest)) {
-                // Download the jar from the manager, and install it.
-                bundles.bring(
-                        digest,
-                        new Download(plugin.getFile(), new ArtifactFetcher(session)).content(),
-                        startTimeout,
-                        () -> !isDesired.test(digest));
-                LOG.info("Installed plug-in {} {} from the swarm", plugin.getBundle(), plugin.getVersion());
-                installed = bundles.present().get(plugin.getBundle());
+            group.forEach(plugin -> bundles.allowRetry(plugin.getBundle(), startTimeout));
+            Map<String, SwarmBundles.State> present = bundles.present();
+            if (!group.stream().allMatch(plugin -> isInstalled(plugin, present))) {
+                Map<String, byte[]> jars = new LinkedHashMap<>();
+                for (SwarmPlugin plugin : group) {
+                    jars.put(
+                            plugin.getFile().getDigest(),
+                            new Download(plugin.getFile(), new ArtifactFetcher(session)).content());
+                }
+                bundles.bring(jars, startTimeout, () -> !jars.keySet().stream().allMatch(isDesired));
+                LOG.info("Installed plug-in {} from the swarm", names);
             }
-            return installed == null
-                    ? new SwarmBundles.State(digest, "it was removed during the installation")
-                    : installed;
+            return Optional.empty();
         } catch (SkepException e) {
-            return new SwarmBundles.State(digest, e.line());
+            return Optional.of(e.line());
         } catch (RuntimeException | LinkageError e) {
-            LOG.error("Cannot install {}", plugin.getBundle(), e);
-            return new SwarmBundles.State(digest, "its installation failed; see the skepd log on that node");
+            LOG.error("Cannot install {}", names, e);
+            return Optional.of("its installation failed; see the skepd log on that node");
         }
     }
 }

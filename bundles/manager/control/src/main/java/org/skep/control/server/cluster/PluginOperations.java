@@ -1,9 +1,13 @@
 package org.skep.control.server.cluster;
 
+import com.google.protobuf.Timestamp;
 import java.io.ByteArrayInputStream;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -73,6 +77,9 @@ public final class PluginOperations implements ControlMethods {
                 call -> PluginValidator.find(list(store.view()), call.getReference()));
         api.addUnary(ControlGrpc.getCreatePluginMethod(), this::create);
         api.addUnary(ControlGrpc.getUpdatePluginMethod(), this::update);
+        api.addUnary(ControlGrpc.getChangePluginsMethod(), call -> PluginList.newBuilder()
+                .addAllPlugins(apply(call.getPluginsList()))
+                .build());
         api.addAction(ControlGrpc.getRemovePluginMethod(), call -> remove(call.getReference()));
     }
 
@@ -98,36 +105,67 @@ public final class PluginOperations implements ControlMethods {
     }
 
     public SwarmPlugin create(SwarmPlugin requested) {
-        SwarmPlugin plugin = withSafeDescription(requested).toBuilder()
-                .setId(Ids.random())
-                .clearPrevious()
-                .clearUpdate()
-                .setCreatedAt(Times.timestamp(clock.instant()))
-                .setUpdatedAt(Times.timestamp(clock.instant()))
-                .build();
-        return change((view, plugins) -> {
-            PluginValidator.check(plugins, plugin.toBuilder().clearId().build());
-            plugins.add(plugin);
-            return plugin;
-        });
+        return apply(List.of(requested.toBuilder().clearId().build())).get(0);
     }
 
     public SwarmPlugin update(SwarmPlugin requested) {
-        SwarmPlugin sanitized = withSafeDescription(requested);
+        return apply(List.of(requested)).get(0);
+    }
+
+    /** Installs the plug-ins without an ID, and starts one update of the others. */
+    List<SwarmPlugin> apply(List<SwarmPlugin> requests) {
         String leaderId = store.nodeId();
         return change((view, plugins) -> {
-            PluginValidator.check(plugins, sanitized);
-            SwarmPlugin installed = PluginValidator.find(plugins, sanitized.getId());
-            PluginVersion target = PluginVersions.current(sanitized);
+            Map<String, PluginVersion> targets = new HashMap<>();
+            List<String> ids = new ArrayList<>();
+            for (SwarmPlugin request : requests) {
+                PluginValidator.check(plugins, request);
+                SwarmPlugin sanitized = withSafeDescription(request);
+                String id = request.getId().isEmpty()
+                        ? Ids.random()
+                        : PluginValidator.find(plugins, request.getId()).getId();
+                ids.add(id);
+                if (request.getId().isEmpty()) {
+                    plugins.add(PluginVersions.withoutHistory(sanitized).toBuilder()
+                            .setId(id)
+                            .setCreatedAt(now())
+                            .setUpdatedAt(now())
+                            .build());
+                } else {
+                    targets.put(id, PluginVersions.current(sanitized));
+                }
+            }
+            if (ids.size() > 1) {
+                joinGroups(plugins, ids);
+            }
             // An older manager that becomes the leader would not continue the update.
-            SwarmPlugin changed = new FeatureLevelCheck(view).supports(FeatureLevel.SAFE_PLUGINS)
-                    ? new PluginRollout(view.nodes().all(), clock.instant()).start(installed, target, leaderId)
-                    : PluginVersions.with(installed, target).toBuilder()
-                            .setUpdatedAt(Times.timestamp(clock.instant()))
-                            .build();
-            plugins.set(plugins.indexOf(installed), changed);
-            return changed;
+            if (new FeatureLevelCheck(view).supports(FeatureLevel.SAFE_PLUGINS)) {
+                Collections.copy(
+                        plugins,
+                        new PluginRollout(view.nodes().all(), clock.instant()).start(plugins, targets, leaderId));
+            } else {
+                plugins.replaceAll(plugin -> targets.containsKey(plugin.getId())
+                        ? PluginVersions.with(plugin, targets.get(plugin.getId())).toBuilder()
+                                .setUpdatedAt(now())
+                                .build()
+                        : plugin);
+            }
+            return ids.stream().map(id -> PluginValidator.find(plugins, id)).toList();
         });
+    }
+
+    /** Groups are merged, because a node that was down must catch up with several updates at once. */
+    private static void joinGroups(List<SwarmPlugin> plugins, List<String> ids) {
+        List<String> groups = ids.stream()
+                .map(id -> PluginVersions.group(PluginValidator.find(plugins, id)))
+                .toList();
+        plugins.replaceAll(plugin -> groups.contains(PluginVersions.group(plugin))
+                ? plugin.toBuilder().setGroup(groups.get(0)).build()
+                : plugin);
+    }
+
+    private Timestamp now() {
+        return Times.timestamp(clock.instant());
     }
 
     public void remove(String reference) {

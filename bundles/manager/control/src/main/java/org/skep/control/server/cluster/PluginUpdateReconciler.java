@@ -50,7 +50,7 @@ final class PluginUpdateReconciler implements Reconciler {
         }
         plugins(view).stream()
                 .filter(PluginVersions::isUpdating)
-                .map(plugin -> PluginRollout.deadline(plugin.getUpdate()))
+                .map(plugin -> PluginRollout.deadline(plugin, plugins(view)))
                 .min(Comparator.naturalOrder())
                 .ifPresent(deadline -> deadlineTimer =
                         timers.after(Duration.between(timers.now(), deadline), () -> resync(store.view())));
@@ -61,7 +61,7 @@ final class PluginUpdateReconciler implements Reconciler {
         return plugins.stream().noneMatch(PluginVersions::isUpdating)
                 ? plugins
                 : plugins.stream()
-                        .map(new PluginRollout(view.nodes().all(), timers.now())::advance)
+                        .map(plugin -> new PluginRollout(view.nodes().all(), timers.now()).advance(plugin, plugins))
                         .toList();
     }
 

@@ -16,6 +16,7 @@ import org.skep.protocol.NodeStatus;
 import org.skep.protocol.PluginVersions;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.plugin.HostPlugin;
+import org.skep.protocol.plugin.PluginUpdateStatus;
 import org.skep.protocol.plugin.PluginUpdateStatus.State;
 import org.skep.protocol.plugin.PluginVersion;
 import org.skep.protocol.plugin.SwarmPlugin;
@@ -205,5 +206,20 @@ class PluginUpdateTest {
 
         assertThat(assigned()).containsOnly("2");
         assertThat(plugin()).isEqualTo(PluginVersions.withoutHistory(plugin()));
+    }
+
+    @Test
+    void pluginsOfOneUpdateWaitAndRollBackTogether() {
+        SwarmPlugin library = plugins.create(PluginVersions.with(
+                SwarmPlugin.newBuilder().setName("lib").setBundle("lib").build(), version("1")));
+        plugins.apply(List.of(PluginVersions.with(plugin(), version("2")), PluginVersions.with(library, version("2"))));
+
+        report(LEADER, "2", "");
+        assertThat(plugin().getUpdate().getState()).isEqualTo(PluginUpdateStatus.State.TRIAL);
+
+        report(LEADER, "2", "broken");
+        assertThat(manager.store.view().cluster().orElseThrow().getPluginsList())
+                .extracting(each -> each.getUpdate().getState())
+                .containsOnly(PluginUpdateStatus.State.ROLLED_BACK);
     }
 }

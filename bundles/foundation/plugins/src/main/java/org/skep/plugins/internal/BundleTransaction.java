@@ -1,0 +1,166 @@
+package org.skep.plugins.internal;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.startlevel.BundleStartLevel;
+import org.osgi.framework.wiring.FrameworkWiring;
+import org.skep.api.SkepException;
+import org.skep.plugins.Plugins;
+
+/** One change of several bundles, which is undone as a whole. The caller holds the installer's locks. */
+final class BundleTransaction {
+
+    private final BundleContext context;
+    private final BundleInstaller installer;
+    private final BundleDiagnostics diagnostics;
+    private final List<Replacement> replacements;
+    private final FrameworkWiring wiring;
+    private final Map<Replacement, Bundle> bundles = new LinkedHashMap<>();
+
+    /** Bundles that other bundles may still be wired to until the next refresh. */
+    private final List<Bundle> uninstalled = new ArrayList<>();
+
+    /** The names of the bundles that an admin has stopped, which stay stopped. */
+    private final Set<String> stopped = new HashSet<>();
+
+    BundleTransaction(
+            BundleContext context,
+            BundleInstaller installer,
+            BundleDiagnostics diagnostics,
+            List<Replacement> replacements) {
+        this.context = context;
+        this.installer = installer;
+        this.diagnostics = diagnostics;
+        this.replacements = replacements;
+        wiring = context.getBundle(0).adapt(FrameworkWiring.class);
+        for (Replacement replacement : replacements) {
+            replacement.existing().ifPresent(bundle -> {
+                bundles.put(replacement, bundle);
+                if (!bundle.adapt(BundleStartLevel.class).isPersistentlyStarted()) {
+                    stopped.add(bundle.getSymbolicName());
+                }
+            });
+        }
+    }
+
+    List<String> run(Duration timeout, BooleanSupplier cancelled) {
+        // A new version of a library must not break the plug-ins that work now.
+        Map<Bundle, Set<String>> drivers = new LinkedHashMap<>();
+        wiring.getDependencyClosure(bundles.values()).stream()
+                .filter(bundle -> bundles.containsValue(bundle)
+                        ? !stopped.contains(bundle.getSymbolicName())
+                        : PluginFiles.isPlugin(bundle.getLocation())
+                                && diagnostics.faults(bundle).isEmpty())
+                .forEach(bundle ->
+                        drivers.put(bundle, diagnostics.drivers(bundle).registered()));
+        try {
+            replace();
+            start(timeout, cancelled);
+            drivers.forEach(this::requireWorking);
+        } catch (SkepException e) {
+            throw BundleInstaller.undo(List.copyOf(bundles.values()), e, () -> restore(e, timeout));
+        }
+        return replacements.stream()
+                .flatMap(each ->
+                        installer
+                                .report(each.existing().isPresent() ? "updated" : "installed", bundles.get(each))
+                                .stream())
+                .toList();
+    }
+
+    private void replace() {
+        Map<Replacement, Bundle> updated = new LinkedHashMap<>(bundles);
+        List<Bundle> stopOrder = stopOrder();
+        String failure =
+                replacements.stream().map(each -> each.file().toString()).collect(Collectors.joining(", "))
+                        + " cannot be installed";
+        try {
+            for (Replacement each : replacements) {
+                if (each.existing().isEmpty()) {
+                    bundles.put(each, context.installBundle(each.location(), each.file().stream()));
+                }
+            }
+        } catch (BundleException e) {
+            throw BundleInstaller.failure(failure, e);
+        }
+        installer.replace(stopOrder, failure, () -> {
+            for (Map.Entry<Replacement, Bundle> each : updated.entrySet()) {
+                each.getValue().update(each.getKey().file().stream());
+            }
+        });
+    }
+
+    private void start(Duration timeout, BooleanSupplier cancelled) {
+        wiring.resolveBundles(bundles.values());
+        bundles.values().stream()
+                .filter(bundle -> !stopped.contains(bundle.getSymbolicName()))
+                .sorted(librariesLast().reversed())
+                .forEach(bundle -> installer.startComponents(bundle, timeout, cancelled));
+    }
+
+    private void requireWorking(Bundle bundle, Set<String> driversBefore) {
+        if (uninstalled.contains(bundle)) {
+            return;
+        }
+        diagnostics.faults(bundle).stream()
+                .findFirst()
+                .or(() -> diagnostics
+                        .drivers(bundle)
+                        .findLost(driversBefore)
+                        .map(driver -> "the " + driver + " is not available: "
+                                + String.join("; ", diagnostics.diagnose(bundle))))
+                .ifPresent(problem -> {
+                    throw BundleInstaller.startFailure(bundle, problem);
+                });
+    }
+
+    private void restore(SkepException failure, Duration timeout) {
+        replacements.forEach(each -> each.previous().restoreFile());
+        stopOrder().forEach(bundle -> installer.stopFailed(bundle, failure));
+        for (Replacement each : List.copyOf(bundles.keySet())) {
+            if (each.existing().isEmpty()) {
+                uninstalled.add(bundles.get(each));
+                installer.stopAndUninstall(bundles.remove(each));
+            } else if (BundleTasks.wasAborted(failure)) {
+                reinstallIfBlocked(each);
+            }
+        }
+        installer.replace(stopOrder(), "the previous version cannot be restored", () -> {
+            for (Map.Entry<Replacement, Bundle> each : bundles.entrySet()) {
+                each.getKey().previous().restore(each.getValue());
+            }
+        });
+        // The previous version must not fail because a user has chosen a short timeout.
+        start(Collections.max(List.of(timeout, Plugins.START_TIMEOUT)), () -> false);
+    }
+
+    private void reinstallIfBlocked(Replacement each) {
+        if (installer.isBlocked(each.file().name())) {
+            uninstalled.add(bundles.get(each));
+            bundles.put(each, installer.reinstall(bundles.get(each), each.file()));
+        }
+    }
+
+    private List<Bundle> stopOrder() {
+        return Stream.concat(bundles.values().stream().sorted(librariesLast()), uninstalled.stream())
+                .toList();
+    }
+
+    private Comparator<Bundle> librariesLast() {
+        return Comparator.comparingInt(
+                bundle -> wiring.getDependencyClosure(List.of(bundle)).size());
+    }
+}
