@@ -37,6 +37,7 @@ final class NodeDaemon implements Daemon {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(9);
 
     private static final Duration LISTEN_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration PLUGIN_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RUNTIME_TIMEOUT = Duration.ofSeconds(5);
     /**
      * How long a new version must keep running after the shell is up before the version is confirmed. During this time,
@@ -124,6 +125,7 @@ final class NodeDaemon implements Daemon {
     }
 
     private void reportReady(OsgiRuntime framework) throws InterruptedException {
+        await(PLUGIN_TIMEOUT, () -> Optional.of(framework).filter(runtime -> !runtime.hasPendingPlugins()));
         for (Bundle bundle : framework.inactiveBundles()) {
             LOG.warn("Bundle {} is not active", bundle.getSymbolicName());
         }

@@ -22,6 +22,7 @@ import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.osgi.framework.wiring.BundleRevision;
 import org.skep.api.file.DurableFile;
+import org.skep.api.node.SwarmBundles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -177,8 +178,31 @@ final class OsgiRuntime {
     }
 
     /** Starts the bundles by start level. A bundle that fails is logged, and the others still start. */
-    void start() throws BundleException {
+    void start() throws BundleException, IOException {
+        // The framework starts all bundles on one thread, which a plug-in could block. PluginStarter starts those.
+        for (Bundle plugin : plugins()) {
+            if (plugin.adapt(BundleStartLevel.class).isPersistentlyStarted()) {
+                DurableFile.write(plugin.getDataFile(SwarmBundles.START_PENDING).toPath(), new byte[0]);
+                plugin.stop();
+            }
+        }
         framework.start();
+    }
+
+    boolean hasPendingPlugins() {
+        try {
+            return plugins().stream().anyMatch(plugin -> plugin.getDataFile(SwarmBundles.START_PENDING)
+                    .exists());
+        } catch (IllegalStateException uninstalled) {
+            return true;
+        }
+    }
+
+    private List<Bundle> plugins() {
+        return Stream.of(context().getBundles())
+                .filter(bundle -> bundle.getLocation().matches("(plugin|deploy):.*")
+                        && bundle.getHeaders().get(Constants.FRAGMENT_HOST) == null)
+                .toList();
     }
 
     /** Returns the bundles that could not be resolved or started. */

@@ -17,7 +17,10 @@ public final class FaultyDriver implements VolumeDriver {
 
     public FaultyDriver(Map<String, Object> properties, NodeConfig node) throws IOException, InterruptedException {
         root = node.stateDir().resolve("faulty");
-        Object fault = properties.get("fault");
+        Path override = node.stateDir().resolve("fault");
+        Object fault = properties.get("fault").equals("from a file") && Files.exists(override)
+                ? Files.readString(override)
+                : properties.get("fault");
         if (fault.equals("throws") || fault.equals("throws on " + node.hostname())) {
             throw new IOException("no licence file");
         } else if (fault.equals("blocks")) {

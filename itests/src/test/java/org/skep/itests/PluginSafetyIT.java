@@ -3,6 +3,8 @@ package org.skep.itests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -243,5 +245,29 @@ class PluginSafetyIT {
         } finally {
             node.skep("bundle", "uninstall", BUNDLE).expectSuccess();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"blocks", "ignores interrupts"})
+    @LongTest
+    void driverThatBlocksAtTheDaemonsStartIsReportedAndReplaceable(String fault) throws IOException {
+        node.skep("plugin", "install", "--name", "faulty", jar(1, "from a file"))
+                .expectSuccess();
+        Path file = Files.writeString(node.stateDir().resolve("fault"), fault);
+        node.kill();
+        node.start();
+
+        await("all commands report the plug-in").atMost(TIMEOUT).untilAsserted(() -> {
+            assertThat(node.skep("plugin", "ps", "faulty").out()).contains("Failed", "is still starting");
+            assertThat(node.skep("overview").out()).contains("1 plug-in has failed");
+            assertThat(node.skep("doctor").out()).containsOnlyOnce("is still starting");
+            assertThat(node.skep("alert", "ls").out()).contains("plugin-failed");
+        });
+
+        Files.delete(file);
+        node.skep("plugin", "update", "faulty", jar(2, "none")).expectSuccess();
+        createService("replaced");
+        node.skep("service", "rm", "replaced").expectSuccess();
+        node.skep("plugin", "rm", "faulty").expectSuccess();
     }
 }

@@ -8,7 +8,7 @@ export function pluginPanels() {
   return [
     h('header', { class: 'title' }, h('h1', null, 'Plug-ins')),
     sections?.map(section => h('section', null, h('h2', null, section.title), sectionBody(section))) ?? loading(),
-    sections?.length === 0 && h('p', { class: 'none' }, 'No running plug-in has a panel.'),
+    sections?.length === 0 && h('p', { class: 'none' }, 'The swarm has no plug-ins.'),
   ];
 }
 

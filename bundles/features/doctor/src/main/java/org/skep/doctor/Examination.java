@@ -91,9 +91,13 @@ public final class Examination implements Diagnostics {
             if (wholeSwarm) {
                 hosts.swarmNotChecked().ifPresent(finding -> ofNodes.add(new Result("swarm", finding)));
             }
+            // A node and a manager can find the same problem.
+            Set<List<?>> reported =
+                    ofNodes.stream().map(Examination::problemKey).collect(Collectors.toSet());
             return Stream.concat(
                             ofNodes.stream(),
                             ofSwarm.get().stream()
+                                    .filter(result -> !reported.contains(problemKey(result)))
                                     .filter(result -> wholeSwarm
                                             || result.isFailureOfCheck()
                                             || result.finding()
@@ -107,6 +111,10 @@ public final class Examination implements Diagnostics {
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    private static List<?> problemKey(Result result) {
+        return List.of(result.finding().node(), result.finding().problem());
     }
 
     private List<Result> checkNodes(List<Host> nodes) throws InterruptedException {

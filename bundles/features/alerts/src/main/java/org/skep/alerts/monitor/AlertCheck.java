@@ -24,7 +24,12 @@ public final class AlertCheck implements SwarmCheck {
 
     /** Other checks measure these problems directly, and know their remedies. */
     private static final Set<String> CHECKED_ELSEWHERE = Set.of(
-            NodeConditions.NODE_DOWN, "node-unhealthy", "disk-nearly-full", "no-manager-may-fail", "root-ca-expiring");
+            NodeConditions.NODE_DOWN,
+            "node-unhealthy",
+            "disk-nearly-full",
+            "no-manager-may-fail",
+            "plugin-failed",
+            "root-ca-expiring");
 
     private final Swarm swarm;
 

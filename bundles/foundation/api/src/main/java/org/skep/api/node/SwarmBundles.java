@@ -12,6 +12,9 @@ import java.util.function.BooleanSupplier;
  */
 public interface SwarmBundles {
 
+    /** A file in the data area of a plug-in that the daemon has yet to start. */
+    String START_PENDING = "skep-start-pending";
+
     /**
      * Reads a jar's description, and checks that the jar would run on this node.
      *

@@ -99,7 +99,8 @@ public final class BundleDiagnostics {
                             ? " is stopped"
                             : " is not resolved: no bundle provides " + String.join("; ", missing)));
         } else if (bundle.getState() == Bundle.RESOLVED && !isFragment(bundle)) {
-            lines.add(bundle.getSymbolicName() + " is stopped");
+            lines.add(bundle.getSymbolicName()
+                    + (PluginStarter.isPending(bundle) ? " has not started; see the skepd log" : " is stopped"));
         } else if (bundle.getState() == Bundle.STOPPING) {
             lines.add(bundle.getSymbolicName() + " is " + state);
         }

@@ -20,6 +20,7 @@ import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.skep.api.SkepException;
 import org.skep.plugins.Plugins;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Installs, updates and uninstalls bundles. This is the only class that refreshes bundles, which restarts their
  * dependents. {@link BundlePlanner} lists the restarts in advance.
  */
-@Component(service = BundleInstaller.class)
+@Component(service = BundleInstaller.class, immediate = true)
 public final class BundleInstaller {
 
     private static final Logger LOG = LoggerFactory.getLogger(BundleInstaller.class);
@@ -55,6 +56,7 @@ public final class BundleInstaller {
     private final Object reinstallLock = new Object();
 
     private final BundleTasks tasks = new BundleTasks();
+    private final PluginStarter starter = new PluginStarter(this);
     private final BundleContext context;
     private final FrameworkWiring wiring;
     private final BundleDiagnostics diagnostics;
@@ -64,6 +66,20 @@ public final class BundleInstaller {
         this.context = context;
         this.diagnostics = diagnostics;
         wiring = context.getBundle(0).adapt(FrameworkWiring.class);
+    }
+
+    @Activate
+    void startPlugins() {
+        starter.start();
+    }
+
+    @Deactivate
+    void close() throws InterruptedException {
+        starter.close();
+    }
+
+    static boolean isPlugin(Bundle bundle) {
+        return PluginFiles.isPlugin(bundle.getLocation()) || DeployDirectory.isDeployed(bundle.getLocation());
     }
 
     /** Installs and starts the bundle. If the bundle or one of its components fails, uninstalls the bundle again. */
@@ -93,11 +109,16 @@ public final class BundleInstaller {
     synchronized List<String> change(List<Replacement> replacements, Duration timeout, BooleanSupplier cancelled)
             throws InterruptedException {
         awaitFrameworkStart();
+        for (Replacement each : replacements) {
+            if (each.existing().isPresent()) {
+                starter.cancel(each.existing().get());
+            }
+        }
         return locked(() -> new BundleTransaction(context, this, diagnostics, replacements).run(timeout, cancelled));
     }
 
     /** While the daemon starts, the framework only queues the start of a bundle, so the result could not be checked. */
-    private void awaitFrameworkStart() throws InterruptedException {
+    void awaitFrameworkStart() throws InterruptedException {
         long start = System.nanoTime();
         while (context.getBundle(0).getState() == Bundle.STARTING
                 && System.nanoTime() - start < FRAMEWORK_START_TIMEOUT.toNanos()) {
@@ -222,8 +243,7 @@ public final class BundleInstaller {
         String failure = name(bundle) + " failed to start";
         ServiceActivator activator = new ServiceActivator(bundle, diagnostics);
         // Skep's own components rely on late activation to avoid cycles.
-        boolean plugin = PluginFiles.isPlugin(bundle.getLocation()) || DeployDirectory.isDeployed(bundle.getLocation());
-        Optional<ServiceRegistration<?>> hook = plugin
+        Optional<ServiceRegistration<?>> hook = isPlugin(bundle)
                 ? Optional.of(context.registerService(EventListenerHook.class, activator, null))
                 : Optional.empty();
         diagnostics.setStarting(bundle, true);
@@ -255,6 +275,7 @@ public final class BundleInstaller {
                     STOP_TIMEOUT,
                     GRACE_PERIOD,
                     () -> bundle.start(Bundle.START_ACTIVATION_POLICY));
+            PluginStarter.clearPending(bundle);
         }
         if (problem.isPresent()) {
             throw startFailure(bundle, problem.get());
@@ -295,6 +316,7 @@ public final class BundleInstaller {
     }
 
     synchronized List<String> uninstall(Bundle bundle) throws InterruptedException {
+        starter.cancel(bundle);
         return locked(() -> {
             String name = name(bundle);
             boolean restartsInstaller = restartsInstaller(bundle);
@@ -305,10 +327,15 @@ public final class BundleInstaller {
     }
 
     /** Fails if a component fails. The bundle then stays started, because its other components may work. */
-    List<String> start(Bundle bundle, Duration timeout) {
+    List<String> start(Bundle bundle, Duration timeout) throws InterruptedException {
+        starter.cancel(bundle);
+        return start(bundle, timeout, () -> false);
+    }
+
+    List<String> start(Bundle bundle, Duration timeout, BooleanSupplier cancelled) {
         return locked(() -> {
             try {
-                startComponents(bundle, timeout, () -> false);
+                startComponents(bundle, timeout, cancelled);
             } catch (SkepException e) {
                 // A bundle whose start is blocked must not look active.
                 throw BundleTasks.wasAborted(e) ? undo(List.of(bundle), e, () -> stopFailed(bundle, e)) : e;
@@ -317,7 +344,9 @@ public final class BundleInstaller {
         });
     }
 
-    List<String> stop(Bundle bundle, Duration timeout) {
+    List<String> stop(Bundle bundle, Duration timeout) throws InterruptedException {
+        starter.cancel(bundle);
+        PluginStarter.clearPending(bundle);
         tasks.run(bundle.getSymbolicName(), name(bundle) + " failed to stop", timeout, GRACE_PERIOD, bundle::stop);
         return List.of("stopped " + name(bundle));
     }

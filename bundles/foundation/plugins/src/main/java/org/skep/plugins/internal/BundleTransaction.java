@@ -49,7 +49,7 @@ final class BundleTransaction {
         for (Replacement replacement : replacements) {
             replacement.existing().ifPresent(bundle -> {
                 bundles.put(replacement, bundle);
-                if (!bundle.adapt(BundleStartLevel.class).isPersistentlyStarted()) {
+                if (!bundle.adapt(BundleStartLevel.class).isPersistentlyStarted() && !PluginStarter.isPending(bundle)) {
                     stopped.add(bundle.getSymbolicName());
                 }
             });
@@ -82,6 +82,9 @@ final class BundleTransaction {
     }
 
     private void replace() {
+        List.copyOf(bundles.keySet()).stream()
+                .filter(each -> PluginStarter.isPending(bundles.get(each)))
+                .forEach(this::reinstallIfBlocked);
         Map<Replacement, Bundle> updated = new LinkedHashMap<>(bundles);
         List<Bundle> stopOrder = stopOrder();
         String failure =
