@@ -270,4 +270,13 @@ class PluginSafetyIT {
         node.skep("service", "rm", "replaced").expectSuccess();
         node.skep("plugin", "rm", "faulty").expectSuccess();
     }
+
+    @Test
+    void diagIsSilentOnANodeWithoutRoles() {
+        try (SkepNode alone = SkepNode.started("diag")) {
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(alone.skep("bundle", "diag").expectSuccess())
+                            .isEqualToIgnoringNewLines("all bundles and components are active"));
+        }
+    }
 }

@@ -77,6 +77,14 @@ public final class BundleDiagnostics {
         }
     }
 
+    /** Removes the lines of components that only wait for another role. */
+    List<String> withoutRoleWaits(List<String> lines) {
+        Set<String> waiting = new RoleWaits(components).componentNames();
+        return lines.stream()
+                .filter(line -> isFault(line) || !waiting.contains(line.split(" ", 2)[0]))
+                .toList();
+    }
+
     static boolean isFault(String line) {
         return !line.matches("\\S+ is (waiting for .*|disabled)");
     }

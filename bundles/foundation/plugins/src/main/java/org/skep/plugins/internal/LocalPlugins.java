@@ -187,6 +187,10 @@ public final class LocalPlugins implements Plugins {
 
     @Override
     public List<String> diagnose(Optional<String> idOrName) {
+        return diagnostics.withoutRoleWaits(findProblems(idOrName));
+    }
+
+    private List<String> findProblems(Optional<String> idOrName) {
         if (idOrName.isPresent()) {
             return diagnostics.diagnose(find(idOrName.get()));
         }
