@@ -3,6 +3,9 @@ package org.skep.shell.commands.plugin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -15,14 +18,17 @@ import org.skep.api.command.Outcome;
 import org.skep.api.command.Secret;
 import org.skep.api.command.Session;
 import org.skep.api.command.ShellCommand;
+import org.skep.api.swarm.Settings;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.protocol.extension.SetPluginSettingsRequest;
 import org.skep.protocol.extension.SettingStatus;
 import org.skep.shell.commands.completion.PluginNames;
+import org.skep.shell.model.ContextualValues;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -31,7 +37,7 @@ import picocli.CommandLine.Parameters;
 @CommandName("plugin set")
 @Needs(Permission.MANAGE_PLUGINS)
 @Command(name = "set", description = "List or change the settings of a plugin")
-public final class PluginSet implements ShellCommand {
+public final class PluginSet implements ShellCommand, ContextualValues {
 
     private static final List<Column<SettingStatus>> COLUMNS = List.of(
             Column.of("NAME", "Name", SettingStatus::getName),
@@ -64,9 +70,37 @@ public final class PluginSet implements ShellCommand {
 
     private final Control control;
 
+    /** The plug-ins that have settings, including the built-in plug-ins. */
+    @Reference(service = Settings.class)
+    private volatile List<ServiceReference<Settings>> declarations = List.of();
+
     @Activate
     public PluginSet(@Reference Control control) {
         this.control = control;
+    }
+
+    @Override
+    public List<String> valuesOf(ArgSpec argument, List<String> parameters) {
+        if (parameters.isEmpty()) {
+            return argument.isOption()
+                    ? List.of()
+                    : declarations.stream()
+                            .flatMap(service -> Stream.ofNullable(service.getBundle()))
+                            .map(Bundle::getSymbolicName)
+                            .filter(name -> name.startsWith("org.skep."))
+                            .map(name -> name.substring("org.skep.".length()))
+                            .toList();
+        }
+        if (!argument.paramLabel().startsWith("KEY")) {
+            return List.of();
+        }
+        try {
+            return control.plugins().status(parameters.get(0)).getSettingsList().stream()
+                    .map(setting -> setting.getName() + (argument.isOption() ? "" : "="))
+                    .toList();
+        } catch (SkepException e) {
+            return List.of();
+        }
     }
 
     @Override

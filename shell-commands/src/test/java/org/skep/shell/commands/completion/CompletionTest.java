@@ -8,6 +8,9 @@ import org.junit.jupiter.api.Test;
 import org.skep.api.SkepException;
 import org.skep.control.Control;
 import org.skep.protocol.TaskState;
+import org.skep.protocol.extension.ExtensionStatus;
+import org.skep.protocol.extension.SettingStatus;
+import org.skep.shell.commands.plugin.PluginSet;
 import org.skep.shell.commands.service.ServiceCreate;
 import org.skep.shell.commands.testing.CommandRunner;
 import org.skep.shell.commands.testing.FakeControl;
@@ -65,5 +68,23 @@ class CompletionTest {
         assertThat(create.findOption("--mode").completionCandidates())
                 .containsExactly("replicated", "global", "replicated-job", "global-job");
         assertThat(create.findOption("--network").completionCandidates()).isEmpty();
+    }
+
+    @Test
+    void completesSettingsOfTheTypedPlugin() {
+        control.plugins.statuses.put(
+                "alerts",
+                ExtensionStatus.newBuilder()
+                        .addSettings(SettingStatus.newBuilder().setName("disk"))
+                        .build());
+        PluginSet command = new PluginSet(control);
+        var spec = CommandRunner.commandLine(command).getCommandSpec();
+
+        assertThat(command.valuesOf(spec.positionalParameters().get(1), List.of("alerts")))
+                .containsExactly("disk=");
+        assertThat(command.valuesOf(spec.findOption("--reset"), List.of("alerts")))
+                .containsExactly("disk");
+        assertThat(command.valuesOf(spec.findOption("--reset"), List.of("other")))
+                .isEmpty();
     }
 }

@@ -19,6 +19,7 @@ import org.skep.api.command.OptionsFirst;
 import org.skep.api.command.Role;
 import org.skep.shell.filter.PipeFilter;
 import org.skep.shell.line.ShellLine;
+import org.skep.shell.model.ContextualValues;
 import org.skep.shell.model.OptionValues;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -104,25 +105,25 @@ public final class CommandCompleter {
     private Map<String, String> completeArguments(CommandModel model, List<String> arguments, String current) {
         Set<String> usedOptions = new HashSet<>();
         OptionSpec optionAwaitingValue = null;
-        int positionals = 0;
+        List<String> parameters = new ArrayList<>();
         boolean optionsFirst = model.spec().userObject().getClass().isAnnotationPresent(OptionsFirst.class);
         for (String argument : arguments) {
             if (optionAwaitingValue != null) {
                 optionAwaitingValue = null;
-            } else if (argument.startsWith("-") && argument.length() > 1 && !(optionsFirst && positionals > 0)) {
+            } else if (argument.startsWith("-") && argument.length() > 1 && !(optionsFirst && !parameters.isEmpty())) {
                 OptionSpec option = model.spec().findOption(optionName(argument));
                 if (option != null) {
                     usedOptions.addAll(List.of(option.names()));
                     optionAwaitingValue = takesValue(option) && !argument.contains("=") ? option : null;
                 }
             } else {
-                positionals++;
+                parameters.add(argument);
             }
         }
         if (optionAwaitingValue != null) {
-            return values(model, optionAwaitingValue, "", current);
+            return values(model, parameters, optionAwaitingValue, "", current);
         }
-        if (optionsFirst && positionals > 0) {
+        if (optionsFirst && !parameters.isEmpty()) {
             return Map.of();
         }
         if (current.startsWith("-")) {
@@ -130,13 +131,14 @@ public final class CommandCompleter {
             OptionSpec option = equals > 0 ? model.spec().findOption(optionName(current)) : null;
             return option == null
                     ? unusedOptions(model, usedOptions)
-                    : values(model, option, current.substring(0, equals + 1), current.substring(equals + 1));
+                    : values(
+                            model, parameters, option, current.substring(0, equals + 1), current.substring(equals + 1));
         }
-        int index = positionals;
+        int index = parameters.size();
         Map<String, String> values = model.spec().positionalParameters().stream()
                 .filter(parameter -> parameter.index().contains(index))
                 .findFirst()
-                .map(parameter -> values(model, parameter, "", current))
+                .map(parameter -> values(model, parameters, parameter, "", current))
                 .orElse(Map.of());
         return values.isEmpty() && current.isEmpty() ? unusedOptions(model, usedOptions) : values;
     }
@@ -162,13 +164,17 @@ public final class CommandCompleter {
     }
 
     /** @param prefix precedes each value in the word, such as {@code --mode=} */
-    private Map<String, String> values(CommandModel model, ArgSpec argument, String prefix, String typed) {
+    private Map<String, String> values(
+            CommandModel model, List<String> parameters, ArgSpec argument, String prefix, String typed) {
         List<String> values = new ArrayList<>();
         if (argument.completionCandidates() != null) {
             argument.completionCandidates().forEach(values::add);
         }
         if (argument instanceof OptionSpec option) {
             mixinValues(model.spec(), option.longestName()).forEach(values::add);
+        }
+        if (model.spec().userObject() instanceof ContextualValues command) {
+            values.addAll(command.valuesOf(argument, parameters));
         }
         if (FILE_LABEL.matcher(argument.paramLabel()).find()) {
             values.addAll(fileNames.apply(typed));
