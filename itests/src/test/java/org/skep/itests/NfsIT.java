@@ -26,21 +26,37 @@ import org.skep.itests.ProcessRunner.Result;
 @LongTest
 class NfsIT {
 
-    @Test
-    void serviceStoresDataOnNfsServer() throws IOException {
-        Path scratch = Distribution.workDirectory("nfs");
+    private static Result runInGuest(Path scratch, String script) {
         Path sources = Distribution.sources();
-        Result guest = ProcessRunner.run(
+        return ProcessRunner.run(
                 List.of(
                         sources.resolve("plugins-volume-nfs/src/test/guest/run").toString(),
                         scratch.toString(),
-                        sources.resolve("itests/src/test/guest/nfs").toString(),
+                        sources.resolve("itests/src/test/guest/" + script).toString(),
                         Distribution.unpack().home().toString()),
                 new byte[0],
                 Map.of(),
-                Duration.ofMinutes(5));
+                Duration.ofMinutes(10));
+    }
 
-        String guestResult = guest.expectSuccess();
+    @Test
+    void taskLosesNoWritesAndBlocksNothingElseWhileItsServerFails() throws IOException {
+        Path scratch = Distribution.workDirectory("nfs-faults");
+
+        runInGuest(scratch, "nfs-faults").expectSuccess();
+
+        assertThat(Files.readAllLines(scratch.resolve("export/lines")))
+                .doesNotHaveDuplicates()
+                .containsAll(Files.readAllLines(scratch.resolve("out/written")));
+        assertThat(Files.getAttribute(scratch.resolve("squashed/file"), "unix:uid"))
+                .isEqualTo(65534);
+    }
+
+    @Test
+    void serviceStoresDataOnNfsServer() throws IOException {
+        Path scratch = Distribution.workDirectory("nfs");
+
+        String guestResult = runInGuest(scratch, "nfs").expectSuccess();
         assertThat(scratch.resolve("export/x")).content().startsWith("hello from ");
         assertThat(scratch.resolve("export/y")).hasContent("hello from a stack");
         assertThat(guestResult)

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.skep.api.check.Finding;
+import org.skep.api.check.HostCheck;
 import org.skep.api.mount.MountedVolumes;
 import org.skep.api.mount.Mounter;
 import org.skep.api.mount.SystemMounter;
@@ -16,13 +19,14 @@ import org.skep.api.volume.VolumeDriver;
 
 /** Mounts exports of NFS servers for tasks, below {@code mounts/nfs} of the state directory. */
 @Component(property = "skep.driver=nfs")
-public final class NfsVolumeDriver implements VolumeDriver {
+public final class NfsVolumeDriver implements VolumeDriver, HostCheck {
 
     private final Mounter direct = new SystemMounter(
             List.of("mount", "-i"), List.of("umount"), Path.of("/proc/self/mountinfo"), Duration.ofMinutes(1));
     private final Path root;
     private final Mounter mounter;
     private final MountedVolumes volumes;
+    private final ServerMonitor monitor;
 
     @Activate
     public NfsVolumeDriver(@Reference NodeConfig config) {
@@ -33,6 +37,7 @@ public final class NfsVolumeDriver implements VolumeDriver {
         this.root = root;
         this.mounter = mounter;
         volumes = new MountedVolumes(root, mounter);
+        monitor = new ServerMonitor(volumes);
     }
 
     @Override
@@ -44,7 +49,8 @@ public final class NfsVolumeDriver implements VolumeDriver {
     public Path mount(VolumeDescription volume, String taskId) throws InterruptedException {
         NfsOptions options = NfsOptions.of(volume.options());
         Mounter selected = options.direct() ? new KernelMounter(direct, mounter, options.server()) : mounter;
-        return new MountedVolumes(root, selected).mount(volume.name(), options.origin(), taskId);
+        return monitor.await(options.source(), volume.name(), () -> new MountedVolumes(root, selected)
+                .mount(volume.name(), options.origin(), taskId));
     }
 
     @Override
@@ -56,5 +62,32 @@ public final class NfsVolumeDriver implements VolumeDriver {
     @Override
     public void remove(VolumeDescription volume) {
         volumes.remove(volume.name());
+    }
+
+    @Override
+    public Map<String, String> problems() {
+        return monitor.poll();
+    }
+
+    @Override
+    public String name() {
+        return "nfs";
+    }
+
+    @Override
+    public List<Finding> run() {
+        return problems().values().stream()
+                .distinct()
+                .sorted()
+                .map(problem -> Finding.error(
+                        problem,
+                        "Tasks that use the export block, and new tasks cannot start.",
+                        "Check the server, its export and the network path from this node."))
+                .toList();
+    }
+
+    @Deactivate
+    void close() {
+        monitor.close();
     }
 }

@@ -87,6 +87,7 @@ final class Worker implements ManagerSession.Events {
     private final AssignedTasks tasks;
     private final OrphanRemover orphans;
     private final DescriptionUpdater description;
+    private final VolumeProblemPoller volumeProblems;
 
     private Map<String, NetworkMap.SwarmNetwork> joinedNetworks = Map.of();
     private List<SwarmNetworks.JoinedContainer> standaloneContainers = List.of();
@@ -159,6 +160,11 @@ final class Worker implements ManagerSession.Events {
                 taskContext, new TaskStateStore(stateDir, membership), reporter, logs, this::onTaskStatus);
         this.orphans = new OrphanRemover(loop, blockingExecutor, drivers, tasks::ids);
         this.description = new DescriptionUpdater(loop, blockingExecutor, describer, this::onDescription);
+        this.volumeProblems = new VolumeProblemPoller(
+                loop, blockingExecutor, drivers, () -> closed ? List.of() : tasks.all(), problems -> {
+                    describer.setVolumeProblems(problems);
+                    updateDescription();
+                });
         this.restores = new RestoreJournal(stateDir);
         this.requests = new NodeRequestHandler(
                 blockingExecutor,
@@ -187,6 +193,7 @@ final class Worker implements ManagerSession.Events {
         updateDescription();
         describePeriodically();
         pruneArchivePeriodically();
+        volumeProblems.start();
     }
 
     private void onDescription(NodeDescription current) {

@@ -5,6 +5,7 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.skep.api.SkepException;
@@ -131,6 +132,27 @@ public final class MountedVolumes {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** A mounted volume. */
+    public record Use(String volume, String source, Path directory) {}
+
+    /** Lists the volumes that tasks use, without accessing the mounted file systems. */
+    public List<Use> inUse() {
+        return names(root).stream()
+                .filter(VALID_NAME.asMatchPredicate())
+                .filter(volume -> !names(taskMarkerDirectory(volume)).isEmpty())
+                .flatMap(
+                        volume -> mounter
+                                .mounted(mountPoint(volume))
+                                .map(source -> new Use(volume, source, mountPoint(volume)))
+                                .stream())
+                .toList();
+    }
+
+    private static List<String> names(Path directory) {
+        String[] names = directory.toFile().list();
+        return names == null ? List.of() : List.of(names);
     }
 
     /** The mount table can have the server name of another mount, and a path without symbolic links. */

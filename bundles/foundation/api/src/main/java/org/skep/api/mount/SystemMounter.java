@@ -81,11 +81,12 @@ public final class SystemMounter implements Mounter {
         }
     }
 
-    /** Performs a lazy, forced unmount. The kernel releases the file system when no process uses it any more. */
+    /** Performs a lazy unmount. The kernel releases the file system when no process uses it any more. */
     private void forceUnmount(Path directory) throws InterruptedException {
         try {
             // Skip the NFS helper (-i) and path canonicalization (-c), because both would contact the server.
-            run(withArguments(umount, "-i", "-c", "-f", "-l", directory.toString()), unmountTimeout);
+            // Do not use -f, which also fails the writes of other volumes on the same export.
+            run(withArguments(umount, "-i", "-c", "-l", directory.toString()), unmountTimeout);
         } catch (MountException e) {
             // umount may time out on an unreachable server after the mount is already detached.
             if (mounted(directory).isPresent()) {

@@ -1,5 +1,5 @@
 /** Support for volume drivers that mount a file system on the host while tasks use it. */
-@Version("0.1.0")
+@Version("0.2.0")
 @Export
 package org.skep.api.mount;
 

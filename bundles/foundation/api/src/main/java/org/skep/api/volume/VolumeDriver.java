@@ -57,4 +57,12 @@ public interface VolumeDriver {
      * @throws org.skep.api.SkepException as {@link #unmount} does
      */
     void remove(VolumeDescription volume);
+
+    /**
+     * Returns why tasks cannot use volumes now, by volume name, for {@code service explain}. Called every few seconds
+     * while tasks use volumes. Must return quickly, even if the storage hangs.
+     */
+    default Map<String, String> problems() {
+        return Map.of();
+    }
 }

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -69,6 +70,7 @@ public final class NodeDescriber {
     private List<String> localImages = List.of();
     private Instant nextImageList = Instant.MIN;
     private boolean runtimeUnavailable;
+    private volatile Map<String, String> volumeProblems = Map.of();
 
     /**
      * @param containers the standalone containers of this host on overlay networks
@@ -129,6 +131,10 @@ public final class NodeDescriber {
         roleChangeError.compareAndSet(value, null);
     }
 
+    public void setVolumeProblems(Map<String, String> problems) {
+        volumeProblems = problems;
+    }
+
     /** May block during a request to the engine. */
     public synchronized NodeDescription describe() {
         Optional<NodeRuntime> runtime = drivers.runtime();
@@ -175,6 +181,7 @@ public final class NodeDescriber {
                 .setFeatureLevel(FeatureLevel.KNOWN)
                 .setNextVersion(upgradeStatus.get())
                 .setBootId(bootId)
+                .putAllVolumeProblems(volumeProblems)
                 .addAllLocalDataDrivers(drivers.localDataDriverNames())
                 .addAllLocalImages(localImages)
                 .setHeapBytes(Runtime.getRuntime().maxMemory())

@@ -465,4 +465,10 @@ public final class TaskAttachments {
             throw new InterruptedException();
         }
     }
+
+    public static List<String> volumeNames(Task task) {
+        return volumeMounts(task).stream()
+                .map(mount -> volume(task, mount).name())
+                .toList();
+    }
 }

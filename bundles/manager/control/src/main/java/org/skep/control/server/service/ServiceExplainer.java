@@ -93,10 +93,26 @@ final class ServiceExplainer {
                         missingTasks,
                         describeUpdate().map(this::ofService).stream(),
                         describeOldContent().map(this::ofService),
+                        describeVolumeProblems().map(this::ofService),
                         endpoints,
                         capacity)
                 .flatMap(lines -> lines)
                 .toList();
+    }
+
+    /** Includes replaced tasks, which may be unable to stop. */
+    private Stream<String> describeVolumeProblems() {
+        return view.tasks().allOfService(service.getId()).stream()
+                .flatMap(task -> view
+                        .nodes()
+                        .get(task.getNodeId())
+                        .filter(node -> node.getStatus().getState() != NodeStatus.State.DOWN
+                                && node.getDescription().containsVolumeProblems(task.getId()))
+                        .map(node -> "WARNING: on node " + Names.of(node) + ", "
+                                + node.getDescription().getVolumeProblemsOrThrow(task.getId()))
+                        .stream())
+                .distinct()
+                .sorted();
     }
 
     private Stream<String> describeOldContent() {
