@@ -1,6 +1,13 @@
 package org.skep.itests;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 
 /** Builds versions of a plug-in with the volume driver {@code faulty}, whose data is local. */
 public record FaultyPlugin(Path directory) {
@@ -36,5 +43,34 @@ public record FaultyPlugin(Path directory) {
                         unused ? FaultyDriver.class.getName() : "org.skep.api.volume.VolumeDriver",
                         fault.equals("waits") ? "target=\"(missing=true)\"" : "",
                         FaultyDriver.class.getName());
+    }
+
+    /** Returns the paths of a driver, and of the only version of a library that the driver accepts. */
+    public List<String> withLibrary(int version, String fault) {
+        String imports =
+                "org.skep.api.node,org.skep.api.volume,lib;version=\"[%d,%d)\"".formatted(version, version + 1);
+        Manifest manifest = new Manifest();
+        Map.of(
+                        "Manifest-Version",
+                        "1.0",
+                        "Bundle-ManifestVersion",
+                        "2",
+                        "Bundle-SymbolicName",
+                        "lib",
+                        "Bundle-Version",
+                        version + ".0.0",
+                        "Export-Package",
+                        "lib;version=" + version)
+                .forEach(manifest.getMainAttributes()::putValue);
+        Path library = directory.resolve("lib-" + version + ".jar");
+        try {
+            new JarOutputStream(Files.newOutputStream(library), manifest).close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return List.of(
+                new ComponentJar(BUNDLE, version, imports, FaultyDriver.class, component(fault))
+                        .write(directory.resolve("faulty-" + version + ".jar")),
+                library.toString());
     }
 }

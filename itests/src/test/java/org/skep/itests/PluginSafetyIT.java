@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -278,5 +279,30 @@ class PluginSafetyIT {
                     .untilAsserted(() -> assertThat(alone.skep("bundle", "diag").expectSuccess())
                             .isEqualToIgnoringNewLines("all bundles and components are active"));
         }
+    }
+
+    private Result withLibrary(String verb, String plugin, int version, String fault) {
+        List<String> jars = new FaultyPlugin(directory).withLibrary(version, fault);
+        return node.skep("plugin", verb, plugin, jars.get(0), jars.get(1));
+    }
+
+    private static void assertAllRun(String version) {
+        assertThat(node.skep("plugin", "ls", "--format", "{{.Version}} {{.Nodes}}")
+                        .lines())
+                .containsExactly(version + " 1/1", version + " 1/1");
+    }
+
+    @Test
+    void driverAndLibraryChangeTogether() {
+        withLibrary("install", "--name=faulty", 1, "none").expectSuccess();
+        withLibrary("update", "faulty", 2, "none").expectSuccess();
+        assertThat(withLibrary("update", "faulty", 3, "throws").expect(1).err()).contains("rolled back");
+        assertAllRun("2.0.0");
+
+        node.skep("plugin", "rollback", "lib").expectSuccess();
+
+        assertAllRun("1.0.0");
+        assertThat(node.skep("plugin", "rm", "lib").expect(1).err()).contains("needed by faulty");
+        node.skep("plugin", "rm", "lib", "faulty").expectSuccess();
     }
 }

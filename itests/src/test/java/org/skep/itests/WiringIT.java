@@ -151,7 +151,7 @@ public class WiringIT {
         assertThat(service(context, Swarm.class).status().state()).isEqualTo(Swarm.State.INACTIVE);
     }
 
-    private static void register(BundleContext context) throws IOException {
+    static void register(BundleContext context) throws IOException {
         Path stateDir = Path.of(System.getProperty(FelixExtension.STATE_DIRECTORY));
         NodeConfig config = new NodeConfig(
                 "0-test",
@@ -179,7 +179,7 @@ public class WiringIT {
                 .toList();
     }
 
-    private static <T> T service(BundleContext context, Class<T> type) {
+    static <T> T service(BundleContext context, Class<T> type) {
         ServiceReference<T> reference = await("a service " + type.getName())
                 .atMost(TIMEOUT)
                 .until(() -> context.getServiceReference(type), r -> r != null);
