@@ -2,8 +2,11 @@ package org.skep.itests.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.skep.api.testing.Requirement.DOCKERD_28;
+import static org.skep.itests.cluster.support.SwarmFixture.eventually;
 
+import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.skep.api.testing.Requires;
@@ -27,9 +30,10 @@ class DifferentialIT {
     static final VirtualHosts hosts = VirtualHosts.of(3).withEngines();
 
     @Test
-    void differsFromSwarmModeOnlyAsDocumented() {
-        Transcript docker = transcript(new SwarmMode());
-        Transcript skep = transcript(new Skep());
+    void differsFromSwarmModeOnlyAsDocumented() throws IOException {
+        Transcript docker = transcript(new SwarmMode(), host -> "/run/docker.sock");
+        Transcript skep = transcript(
+                new Skep(), host -> host.state().resolve("docker.sock").toString());
 
         KnownDifferences explanations = KnownDifferences.read();
         List<Difference> unexplained = Transcript.differences(docker, skep).stream()
@@ -41,7 +45,8 @@ class DifferentialIT {
         assertThat(explanations.unused()).as("unused explanations").isEmpty();
     }
 
-    private static Transcript transcript(OrchestratorDriver orchestrator) {
+    private static Transcript transcript(OrchestratorDriver orchestrator, Function<VirtualHost, String> socket)
+            throws IOException {
         VirtualHost first = hosts.get(1);
         hosts.all().forEach(orchestrator::start);
         orchestrator.init(first);
@@ -51,6 +56,12 @@ class DifferentialIT {
         ScriptRunner script = new ScriptRunner(orchestrator, first);
         script.awaitOutput("node ls --format '{{.ManagerStatus}}'", "\\A((Leader|Reachable)\\s+){3}\\Z");
         new TutorialScenario(script).run();
+        VirtualHost worker = hosts.get(3);
+        orchestrator.demote(first, worker);
+        eventually(
+                "the node is a worker",
+                () -> orchestrator.run(worker, List.of("node", "ls")).status() != 0);
+        new ReadBackScenario(first, worker, socket, script.transcript()).run();
         hosts.all().forEach(orchestrator::leave);
         return script.transcript();
     }
