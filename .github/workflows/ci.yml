@@ -4,6 +4,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * 1' # the long tests
   workflow_dispatch:
     inputs:
       long:
@@ -20,7 +22,8 @@ jobs:
     # .ci/run needs Debian 12, and the privileges to create namespaces and to start Docker Engines.
     container:
       image: debian:12
-      options: --privileged --init
+      # With cgroup v2, an engine in a private cgroup namespace cannot apply limits.
+      options: --privileged --init --cgroupns=host
       # The engines cannot store their layers on the container's overlay file system.
       volumes:
         - /var/lib/skep-ci-docker
@@ -32,11 +35,11 @@ jobs:
       HOME: /root
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl default-jdk-headless git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # for the upgrade from the previous release
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run ${{ inputs.long && '--long' || '' }}
+      - run: .ci/run ${{ (inputs.long || github.event_name == 'schedule') && '--long' || '' }}
