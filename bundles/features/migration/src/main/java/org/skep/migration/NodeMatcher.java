@@ -9,6 +9,7 @@ import org.skep.api.network.NetworkOptions;
 import org.skep.control.Clusters;
 import org.skep.control.Control;
 import org.skep.docker.json.JsonReader;
+import org.skep.docker.json.JsonValue;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeRole;
 import org.skep.protocol.NodeStatus;
@@ -28,8 +29,11 @@ record NodeMatcher(Control control, SwarmModeState source, int port, Findings fi
         Map<String, Node> matched = new LinkedHashMap<>();
         for (EngineReport report : NodeEngines.reports(control, EngineQuery.Kind.INFO, candidates.keySet())) {
             if (report.getProblem().isEmpty()) {
-                source.node(text(JsonReader.read(report.getJson().toByteArray()), "Swarm.NodeID"))
-                        .ifPresent(node -> matched.put(node.id(), candidates.get(report.getNodeId())));
+                JsonValue info = JsonReader.read(report.getJson().toByteArray());
+                source.node(text(info, "Swarm.NodeID")).ifPresent(node -> {
+                    matched.put(node.id(), candidates.get(report.getNodeId()));
+                    new SwarmModeChecks(source, findings).checkEngine(node, info);
+                });
             } else {
                 findings.warn(report.getProblem());
             }

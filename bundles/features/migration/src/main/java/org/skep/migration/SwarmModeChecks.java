@@ -28,6 +28,22 @@ record SwarmModeChecks(SwarmModeState source, Findings findings) {
                         "remove the service, and run \"docker plugin install\" on each host"));
     }
 
+    /** Swarm mode ignores a limit that the kernel cannot enforce, but Skep rejects the task. */
+    void checkEngine(SwarmModeNode node, JsonValue info) {
+        if (!node.isActive() || info.get("MemoryLimit").map(JsonValue::flag).orElse(true)) {
+            return;
+        }
+        source.migratedServices().stream()
+                .filter(service -> service.spec()
+                        .at("TaskTemplate.Resources.Limits.MemoryBytes")
+                        .isPresent())
+                .findFirst()
+                .ifPresent(service -> findings.refuse(
+                        "node " + node.hostname() + " cannot enforce memory limits, such as that of service "
+                                + service.name(),
+                        "add cgroup_enable=memory to the kernel's options and reboot, or drain the node"));
+    }
+
     private void checkNode(SwarmModeNode node) {
         if (!node.isReady()) {
             findings.refuse(

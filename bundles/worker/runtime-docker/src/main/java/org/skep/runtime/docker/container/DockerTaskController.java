@@ -280,7 +280,7 @@ public final class DockerTaskController implements TaskController {
                 throw SkepException.resource(
                         "LIMIT_UNSUPPORTED",
                         "the Docker Engine cannot enforce the limits of this task: " + line,
-                        "remove the limit, or run the task on another node",
+                        "remove the limit, or run the task on another node; \"doctor\" names the cause",
                         null);
             }
             if (!line.contains(MAC_ADDRESS_WARNING)) {
