@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
@@ -30,6 +31,7 @@ public final class StubRegistry implements AutoCloseable {
     private final ServerSocket server;
     private final Map<String, byte[]> blobs = new HashMap<>();
     private final byte[] manifest;
+    private final AtomicInteger requests = new AtomicInteger();
 
     private final String requiredAuth;
 
@@ -58,6 +60,10 @@ public final class StubRegistry implements AutoCloseable {
         Thread thread = new Thread(this::accept, "registry");
         thread.setDaemon(true);
         thread.start();
+    }
+
+    public int requests() {
+        return requests.get();
     }
 
     public String host() {
@@ -113,6 +119,7 @@ public final class StubRegistry implements AutoCloseable {
             refuse(connection.getOutputStream());
             return;
         }
+        requests.incrementAndGet();
         String path = request[1];
         byte[] body = path.startsWith("/v2/one/manifests/") ? manifest : blobs.get(path.replaceFirst(".*/", ""));
         String status = body == null ? "404 Not Found" : "200 OK";

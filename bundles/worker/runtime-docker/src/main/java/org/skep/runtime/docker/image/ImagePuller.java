@@ -110,8 +110,8 @@ public final class ImagePuller {
 
     /**
      * Returns false for images that were built, loaded or tagged locally. The containerd image store gives local images
-     * a digest too, which equals the image ID. In that case, the image's {@code Identity} field shows whether the image
-     * was pulled.
+     * a digest too, which equals the image ID. In that case, Skep's record or the image's {@code Identity} field shows
+     * whether the image was pulled.
      */
     private boolean isFromRegistry(String image) throws InterruptedException {
         if (SwarmImageName.hasHost(image)) {
@@ -123,11 +123,20 @@ public final class ImagePuller {
             List<String> digests = Objects.requireNonNullElse(found.getRepoDigests(), List.of());
             String prefix = repository(image) + "@";
             return digests.contains(prefix + found.getId())
-                    ? wasPulled(found.getId(), repository(image))
+                    ? isRecorded(found.getId(), image) || wasPulled(found.getId(), repository(image))
                     : digests.stream().anyMatch(digest -> digest.startsWith(prefix));
         } catch (DockerException e) {
             return false;
         }
+    }
+
+    private boolean isRecorded(String id, String image) {
+        return pulled.filter(records -> records.hasName(id, recordedName(image)))
+                .isPresent();
+    }
+
+    private static String recordedName(String image) {
+        return RegistryClient.withDefaultTag(image).replaceFirst(DEFAULT_REGISTRY_PREFIX, "");
     }
 
     /** @throws DockerException if the engine is older than API 1.53, which added the identity of images */
@@ -182,7 +191,7 @@ public final class ImagePuller {
         }
         Optional<String> id = findId(image);
         if (id.isPresent() && !id.equals(previousId)) {
-            String name = RegistryClient.withDefaultTag(image).replaceFirst(DEFAULT_REGISTRY_PREFIX, "");
+            String name = recordedName(image);
             // A user's tag remains the user's when a pull moves the tag. The image is then recorded only by its ID,
             // and is kept while it has the tag.
             boolean isUserTag = previousId.isPresent() && !pulled.get().hasName(previousId.get(), name);

@@ -7,6 +7,7 @@ import static org.skep.api.testing.Requirement.RUNNING_ENGINE;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ContainerConfig;
 import org.skep.api.runtime.TaskController;
@@ -97,6 +99,25 @@ class ImagePullerTest {
             eventually("waiting for the registry", () -> pulling.getState() == Thread.State.TIMED_WAITING);
             pulling.interrupt();
             assertThat(outcome.get(60, TimeUnit.SECONDS)).isInstanceOf(InterruptedException.class);
+        }
+    }
+
+    /** The long tests repeat this test with the containerd image store. */
+    @Test
+    void pullsATagAgainThatSkepHasPulled(@TempDir Path records) throws Exception {
+        ImagePuller puller = new ImagePuller(
+                engine,
+                Duration.ofSeconds(30),
+                new SwarmImageTransfer(engine, Optional::empty),
+                Optional.of(new PulledImages(records)));
+        try (StubRegistry registry = new StubRegistry()) {
+            puller.pull(registry.image(), "");
+            int before = registry.requests();
+
+            puller.refresh(registry.image(), "");
+
+            client.removeImageCmd(registry.image()).exec();
+            assertThat(registry.requests()).isGreaterThan(before);
         }
     }
 }
