@@ -52,7 +52,7 @@ public final class HaproxyCheck implements HostCheck {
             return List.of();
         } catch (IOException e) {
             return List.of(
-                    Finding.error(e.getMessage(), "The node cannot serve routes.", "Run \"apt-get install haproxy\"."));
+                    Finding.error(e.getMessage(), "The node cannot serve routes.", "Install the package haproxy."));
         }
     }
 }

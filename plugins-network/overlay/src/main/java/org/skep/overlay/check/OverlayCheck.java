@@ -79,11 +79,11 @@ public final class OverlayCheck implements HostCheck {
                             "Overlay networks work only with this limitation.",
                             "Remove that cause, and confirm with \"node inspect --pretty NODE\".")));
             if (hasIpv6Networks() && firewalldRules().contains(STRICT_IPV6_FILTER)) {
-                findings.add(
-                        Finding.warning(
-                                "firewalld has a strict reverse path filter for IPv6",
-                                "IPv6 connections of tasks on overlay networks can time out.",
-                                "Set IPv6_rpfilter=loose in /etc/firewalld/firewalld.conf, and run \"firewall-cmd --reload\"."));
+                findings.add(Finding.warning(
+                        "firewalld has a strict reverse path filter for IPv6",
+                        "IPv6 connections of tasks on overlay networks can time out.",
+                        "In /etc/firewalld/firewalld.conf, set IPv6_rpfilter=loose (no before version 2.2),"
+                                + " and run \"firewall-cmd --reload\"."));
             }
         }
         for (PublishedPort port : support.portsTaken()) {

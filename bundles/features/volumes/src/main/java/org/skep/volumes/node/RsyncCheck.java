@@ -50,7 +50,7 @@ public final class RsyncCheck implements HostCheck {
                 .map(text -> Finding.error(
                         text,
                         "Volumes cannot move to or from this node, which blocks drains.",
-                        "Run \"apt-get install rsync\"."))
+                        "Install the package rsync."))
                 .toList();
     }
 }

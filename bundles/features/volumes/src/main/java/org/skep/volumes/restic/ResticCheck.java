@@ -45,7 +45,7 @@ public final class ResticCheck implements HostCheck {
                 .map(text -> Finding.error(
                         text,
                         "Backups and restores fail on this node.",
-                        "Run \"apt-get install restic\". If that version is too old, run \"restic self-update\"."))
+                        "Install the package restic. If that version is too old, run \"restic self-update\"."))
                 .toList();
     }
 }

@@ -112,7 +112,7 @@ public final class ResticRunner {
             throw SkepException.resource(
                     "RESTIC_MISSING",
                     "cannot run restic: " + IoReasons.of(e),
-                    "install restic on that node, for example with \"apt-get install restic\"",
+                    "install the package restic on that node",
                     e);
         }
     }
