@@ -18,7 +18,18 @@ record RebootRequirement(Path root) {
         Optional<Program> program = Program.find("needs-restarting");
         return Files.exists(root.resolve("run/reboot-required"))
                 || hasNewKernel()
-                || program.isPresent() && program.get().run("-r").status() == 1;
+                || program.isPresent() && program.get().run("-r").status() == 1
+                || program.isEmpty() && dnfRequiresReboot();
+    }
+
+    /** Minimal Red Hat systems have only the subcommand. DNF also exits with 1 if the subcommand is missing. */
+    private boolean dnfRequiresReboot() throws IOException, InterruptedException {
+        Path dnf = root.resolve("usr/bin/dnf");
+        return Files.isExecutable(dnf)
+                && new Program(Path.of("env"))
+                        .run("LC_ALL=C", dnf.toString(), "--disablerepo=*", "needs-restarting", "-r")
+                        .output()
+                        .contains("Reboot is required");
     }
 
     /** A minimal system has neither the hook that creates the file after a kernel update, nor the program. */

@@ -20,4 +20,16 @@ class RebootRequirementTest {
         Files.writeString(stat, "cpu 1\nbtime 99999999999\n");
         assertThat(new RebootRequirement(root).exists()).isFalse();
     }
+
+    @Test
+    void readsTheAnswerOfDnf(@TempDir Path root) throws Exception {
+        Path dnf = Files.createDirectories(root.resolve("usr/bin")).resolve("dnf");
+        Files.writeString(dnf, "#!/bin/sh\ncat \"$0.out\"; exit 1\n").toFile().setExecutable(true);
+
+        Files.writeString(dnf.resolveSibling("dnf.out"), "Reboot is required to fully utilize these updates.");
+        assertThat(new RebootRequirement(root).exists()).isTrue();
+
+        Files.writeString(dnf.resolveSibling("dnf.out"), "No such command: needs-restarting.");
+        assertThat(new RebootRequirement(root).exists()).isFalse();
+    }
 }
