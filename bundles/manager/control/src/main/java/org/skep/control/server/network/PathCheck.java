@@ -1,7 +1,6 @@
 package org.skep.control.server.network;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +90,7 @@ public final class PathCheck implements SwarmCheck {
                         NetworkPathList::getPathsList);
     }
 
-    /** Assigns each failure to the node that is part of the most failed paths, because that node is the likely cause. */
+    /** Assigns each failure to the node that is part of the most failed paths, which is the likely cause. */
     static List<Finding> findings(Network network, List<NetworkPath> paths, View view) {
         List<NetworkPath> failed = paths.stream()
                 .filter(path -> !path.getTrouble().isEmpty() && ends(path).allMatch(id -> hasOverlays(id, view)))
@@ -101,28 +100,32 @@ public final class PathCheck implements SwarmCheck {
             Map<String, List<NetworkPath>> byNode = new TreeMap<>();
             failed.forEach(path -> ends(path).forEach(id -> byNode.computeIfAbsent(id, key -> new ArrayList<>())
                     .add(path)));
-            String suspect = Collections.max(byNode.keySet(), Comparator.comparingInt(id -> byNode.get(id)
-                    .size()));
-            List<String> peers = byNode.get(suspect).stream()
-                    .flatMap(PathCheck::ends)
-                    .filter(id -> !id.equals(suspect))
-                    .map(id -> name(id, view))
-                    .distinct()
-                    .sorted()
-                    .toList();
-            findings.add(Finding.error(
-                            "network " + Names.of(network) + ": "
-                                    + byNode.get(suspect).get(0).getTrouble(),
-                            "Traffic of tasks can be lost between this node and "
-                                    + (peers.size() > MAX_LISTED_PEERS
-                                            ? peers.size() + " other nodes"
-                                            : String.join(", ", peers))
-                                    + ".",
-                            "Remove that cause, and confirm with \"network check " + Names.of(network) + "\".")
-                    .on(name(suspect, view)));
-            failed.removeIf(path -> ends(path).anyMatch(suspect::equals));
+            int most = byNode.values().stream().mapToInt(List::size).max().orElseThrow();
+            // With only two hosts, either host can be the cause.
+            byNode.values().removeIf(ofNode -> ofNode.size() < most);
+            byNode.forEach((suspect, ofNode) -> findings.add(finding(network, suspect, ofNode, view)));
+            failed.removeIf(path -> ends(path).anyMatch(byNode::containsKey));
         }
         return findings;
+    }
+
+    private static Finding finding(Network network, String suspect, List<NetworkPath> failed, View view) {
+        List<String> peers = failed.stream()
+                .flatMap(PathCheck::ends)
+                .filter(id -> !id.equals(suspect))
+                .map(id -> name(id, view))
+                .distinct()
+                .sorted()
+                .toList();
+        return Finding.error(
+                        "network " + Names.of(network) + ": " + failed.get(0).getTrouble(),
+                        "Traffic of tasks can be lost between this node and "
+                                + (peers.size() > MAX_LISTED_PEERS
+                                        ? peers.size() + " other nodes"
+                                        : String.join(", ", peers))
+                                + ".",
+                        "Remove that cause, and confirm with \"network check " + Names.of(network) + "\".")
+                .on(name(suspect, view));
     }
 
     /** Other checks report the nodes that are down or lack a requirement of overlay networks. */
