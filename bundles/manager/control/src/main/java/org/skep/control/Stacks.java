@@ -55,7 +55,7 @@ public record Stacks(LeaderStub api) {
     }
 
     /** Dry run: returns the changes that {@link #deploy} would make. */
-    public List<StackChange> rehearse(String stack, StackSpec spec, boolean prune) {
+    public List<StackChange> dryRun(String stack, StackSpec spec, boolean prune) {
         return deploy(request(stack, spec, prune).setDryRun(true));
     }
 

@@ -225,9 +225,8 @@ public final class StackDeploy implements ShellCommand, DynamicFlags, Validatabl
                 StackSpecs.of(project, StackImages.withSources(project.name(), services, control, builds)).toBuilder()
                         .setRollbackOnFailure(rollsBack)
                         .build();
-        // rehearse() is a dry run of the deploy.
         List<StackChange> changes = dryRun
-                ? control.stacks().rehearse(stack, spec, prune)
+                ? control.stacks().dryRun(stack, spec, prune)
                 : control.stacks().deploy(stack, spec, prune, Requesters.of(session), commit);
         spec.getServicesList().stream()
                 .flatMap(service -> serviceOptions.warnings(service).stream())

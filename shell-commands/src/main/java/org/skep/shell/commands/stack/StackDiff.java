@@ -92,8 +92,7 @@ public final class StackDiff implements ShellCommand {
                 DefaultNetwork.omitIfUnsupported(StackImages.keepBuiltImages(loadedProject, control), control, session);
         List<ServiceSpec> services = imageOptions.resolveImages(StackSpecs.services(project), control, session);
         StackSpec spec = StackSpecs.of(project, StackImages.withSources(project.name(), services, control, builds));
-        // rehearse() is a dry run of the deploy.
-        List<StackChange> changes = control.stacks().rehearse(stack, spec, prune);
+        List<StackChange> changes = control.stacks().dryRun(stack, spec, prune);
         return options.format().isEmpty() && !options.quiet()
                 ? StackChanges.diffOutcome(changes)
                 : StackChanges.table(changes, options);

@@ -30,7 +30,7 @@ public record ProjectLauncher(ProjectDeployer deployer, Options options) {
     /** Returns the changes that a deploy would make, from a dry run on the manager. Pulls and builds no images. */
     public List<StackChange> dryRun(Project project) throws InterruptedException {
         StackSpec spec = toStackSpec(deployer.prepareDryRun(project));
-        return deployer.control().stacks().rehearse(project.name(), spec, options.removeOrphans());
+        return deployer.control().stacks().dryRun(project.name(), spec, options.removeOrphans());
     }
 
     /**

@@ -256,7 +256,7 @@ class AuthorizationTest extends AuthorizationTestBase {
                         control -> update(
                                 control, web -> web.getReplicatedBuilder().setReplicas(2))))
                 .isEmpty();
-        assertThat(outcome(Role.OPERATOR, control -> control.stacks().rehearse("shop", stack, false)))
+        assertThat(outcome(Role.OPERATOR, control -> control.stacks().dryRun("shop", stack, false)))
                 .isEmpty();
         for (Call call : List.<Call>of(
                 control -> update(

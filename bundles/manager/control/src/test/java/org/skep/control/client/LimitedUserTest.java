@@ -115,7 +115,7 @@ class LimitedUserTest extends AuthorizationTestBase {
         assertThat(deploy(mountOf("shop", "shop_data"))).isEmpty();
         assertThat(deploy(service("preview-7", "web", task -> {}))).isEmpty();
         assertThat(deploy(service("shopping", "web", task -> {}))).isEqualTo(FORBIDDEN);
-        assertThat(attempt(api -> api.stacks().rehearse("shop_x", StackSpec.getDefaultInstance(), true)))
+        assertThat(attempt(api -> api.stacks().dryRun("shop_x", StackSpec.getDefaultInstance(), true)))
                 .isEqualTo(FORBIDDEN);
         assertThat(visibleServices()).containsExactly("preview-7_web", "shop_web");
 

@@ -53,7 +53,7 @@ class StacksClientTest {
     void supportsFullStackLifecycle(String manager) {
         Stacks stacks = managers.get(manager).control.stacks();
 
-        assertThat(actions(stacks.rehearse("shop", shop(1), false))).containsExactly(Action.CREATE);
+        assertThat(actions(stacks.dryRun("shop", shop(1), false))).containsExactly(Action.CREATE);
         assertThat(actions(stacks.deploy("shop", shop(1), false, ANN))).containsExactly(Action.CREATE);
         assertThat(actions(stacks.deploy("shop", shop(1), true, ANN))).containsExactly(Action.NONE);
         assertThat(actions(stacks.deploy("shop", shop(2), false, ANN))).containsExactly(Action.UPDATE);
