@@ -30,6 +30,9 @@ final class BundleTransaction {
     private final FrameworkWiring wiring;
     private final Map<Replacement, Bundle> bundles = new LinkedHashMap<>();
 
+    /** The working plug-ins that use the changed bundles. They restart with the same checks. */
+    private final List<Bundle> dependents;
+
     /** Bundles that other bundles may still be wired to until the next refresh. */
     private final List<Bundle> uninstalled = new ArrayList<>();
 
@@ -54,16 +57,19 @@ final class BundleTransaction {
                 }
             });
         }
+        dependents = wiring.getDependencyClosure(bundles.values()).stream()
+                .filter(bundle -> !bundles.containsValue(bundle)
+                        && BundleInstaller.isPlugin(bundle)
+                        && BundleStates.isRunning(bundle)
+                        && diagnostics.faults(bundle).isEmpty())
+                .toList();
     }
 
     List<String> run(Duration timeout, BooleanSupplier cancelled) {
-        // A new version of a library must not break the plug-ins that work now.
+
         Map<Bundle, Set<String>> drivers = new LinkedHashMap<>();
-        wiring.getDependencyClosure(bundles.values()).stream()
-                .filter(bundle -> bundles.containsValue(bundle)
-                        ? !stopped.contains(bundle.getSymbolicName())
-                        : PluginFiles.isPlugin(bundle.getLocation())
-                                && diagnostics.faults(bundle).isEmpty())
+        affected()
+                .filter(bundle -> !stopped.contains(bundle.getSymbolicName()))
                 .forEach(bundle ->
                         drivers.put(bundle, diagnostics.drivers(bundle).registered()));
         try {
@@ -107,8 +113,8 @@ final class BundleTransaction {
     }
 
     private void start(Duration timeout, BooleanSupplier cancelled) {
-        wiring.resolveBundles(bundles.values());
-        bundles.values().stream()
+        wiring.resolveBundles(affected().toList());
+        affected()
                 .filter(bundle -> !stopped.contains(bundle.getSymbolicName()))
                 .sorted(librariesLast().reversed())
                 .forEach(bundle -> installer.startComponents(bundle, timeout, cancelled));
@@ -157,8 +163,12 @@ final class BundleTransaction {
         }
     }
 
+    private Stream<Bundle> affected() {
+        return Stream.concat(bundles.values().stream(), dependents.stream());
+    }
+
     private List<Bundle> stopOrder() {
-        return Stream.concat(bundles.values().stream().sorted(librariesLast()), uninstalled.stream())
+        return Stream.concat(affected().sorted(librariesLast()), uninstalled.stream())
                 .toList();
     }
 

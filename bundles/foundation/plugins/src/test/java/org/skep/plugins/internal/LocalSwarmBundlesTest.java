@@ -1,6 +1,7 @@
 package org.skep.plugins.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.SynchronousBundleListener;
@@ -301,5 +303,26 @@ class LocalSwarmBundlesTest {
 
         assertThatThrownBy(() -> bundles.check(jars)).hasMessageContaining("Uses constraint violation");
         assertThat(framework.context().getBundles()).hasSize(1);
+    }
+
+    @Test
+    void failedUpdateOfALibraryRestartsItsDependents() throws Exception {
+        bundles.bring(pair(1, TestJar.of("driver", "1.0.0")), Plugins.START_TIMEOUT, () -> false);
+        // The driver cannot run with the new version of the library.
+        framework.context().addBundleListener((SynchronousBundleListener) event -> {
+            if (event.getType() == BundleEvent.STARTED
+                    && event.getBundle().getSymbolicName().equals("driver")
+                    && framework.bundle("lib").getVersion().getMinor() == 1) {
+                assertThatCode(() -> event.getBundle().stop(Bundle.STOP_TRANSIENT))
+                        .doesNotThrowAnyException();
+            }
+        });
+
+        assertThatThrownBy(() -> bundles.bring(
+                        "next",
+                        TestJar.of("lib", "1.1.0").exporting("p;version=1").bytes()))
+                .hasMessageStartingWith("driver 1.0.0 failed to start");
+
+        assertThat(bundles.present()).containsEntry("driver", new State("driver1", ""));
     }
 }
