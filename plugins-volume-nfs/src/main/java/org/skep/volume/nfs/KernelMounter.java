@@ -24,6 +24,10 @@ record KernelMounter(Mounter direct, Mounter helper, String server) implements M
         try {
             direct.mount(new Origin(origin.type(), origin.source(), options), directory);
         } catch (MountException first) {
+            // An outage must not change the version, because the locks of versions 3 and 4 may ignore each other.
+            if (first.getMessage().matches(".*(no answer|timed out|No route|unreachable).*")) {
+                throw first;
+            }
             try {
                 helper.mount(origin, directory);
             } catch (MountException second) {
