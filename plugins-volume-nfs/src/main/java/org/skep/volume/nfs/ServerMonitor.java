@@ -17,7 +17,7 @@ final class ServerMonitor {
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     /** @param since the start of the first probe after the last success, from {@link System#nanoTime} */
-    private record Probe(Process process, long since) {}
+    private record Probe(Process process, long since, boolean afterError) {}
 
     private record PendingMount(String source, String volume, long since) {}
 
@@ -64,13 +64,13 @@ final class ServerMonitor {
             Probe probe = probesBySource.computeIfAbsent(
                     use.source(), source -> next(previous.remove(source), use.directory()));
             if (isOverdue(probe.since())) {
-                problems.put(use.volume(), describe(use.source()));
+                problems.put(use.volume(), describe(use.source(), probe.afterError()));
             }
         }
         previous.values().forEach(unused -> unused.process().destroyForcibly());
         pending.stream()
                 .filter(mount -> isOverdue(mount.since()))
-                .forEach(mount -> problems.put(mount.volume(), describe(mount.source())));
+                .forEach(mount -> problems.put(mount.volume(), describe(mount.source(), /* error= */ false)));
         return problems;
     }
 
@@ -84,7 +84,7 @@ final class ServerMonitor {
             return last;
         }
         boolean failed = last != null && last.process().exitValue() != 0;
-        return new Probe(startProbe(directory), failed ? last.since() : System.nanoTime());
+        return new Probe(startProbe(directory), failed ? last.since() : System.nanoTime(), failed);
     }
 
     /** The kernel never answers {@code statfs} from its cache. */
@@ -103,7 +103,7 @@ final class ServerMonitor {
         return System.nanoTime() - since > TIMEOUT.toNanos();
     }
 
-    private static String describe(String source) {
-        return "NFS server " + source.replaceFirst(":/", " does not respond for /");
+    private static String describe(String source, boolean error) {
+        return "NFS server " + source.replaceFirst(":/", error ? " fails requests for /" : " does not respond for /");
     }
 }
