@@ -3,9 +3,13 @@ package org.skep.network;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateNetworkCmd;
 import com.github.dockerjava.api.model.Network;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.skep.api.SkepException;
+import org.skep.api.network.NetworkDescription;
+import org.skep.api.network.NetworkOptions;
 
 /**
  * A network of the engine that only holds settings. The settings are copied, because the engine allows no labels on a
@@ -13,11 +17,25 @@ import org.skep.api.SkepException;
  */
 record ConfigOnlyNetwork(Network config) {
 
-    static ConfigOnlyNetwork read(DockerClient engine, String name) {
+    private static final String CONFIG_LABEL = "org.skep.config";
+
+    /** Whether the host has another configuration than the one that the engine's network was copied from. */
+    static boolean wasReplaced(DockerClient engine, NetworkDescription network, Network copy) {
+        return Optional.ofNullable(network.options().get(NetworkOptions.CONFIG_FROM))
+                .flatMap(name -> find(engine, name))
+                .filter(config -> !config.getId().equals(copy.getLabels().get(CONFIG_LABEL)))
+                .isPresent();
+    }
+
+    private static Optional<Network> find(DockerClient engine, String name) {
         return engine.listNetworksCmd().exec().stream()
                 .filter(found -> found.getName().equals(name)
                         && Boolean.TRUE.equals(found.getRawValues().get("ConfigOnly")))
-                .findFirst()
+                .findFirst();
+    }
+
+    static ConfigOnlyNetwork read(DockerClient engine, String name) {
+        return find(engine, name)
                 .map(ConfigOnlyNetwork::new)
                 .orElseThrow(() -> SkepException.state(
                         "NETWORK_CONFIG_MISSING",
@@ -33,7 +51,10 @@ record ConfigOnlyNetwork(Network config) {
                     .<Network.Ipam.Config>map(pool -> new Pool((Map<?, ?>) pool))
                     .toList());
         }
-        return command.withOptions(config.getOptions())
+        Map<String, String> labels = new HashMap<>(command.getLabels());
+        labels.put(CONFIG_LABEL, config.getId());
+        return command.withLabels(labels)
+                .withOptions(config.getOptions())
                 .withEnableIpv6(config.getEnableIPv6())
                 .withIpam(ipam);
     }

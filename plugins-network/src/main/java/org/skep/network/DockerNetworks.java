@@ -64,7 +64,9 @@ public final class DockerNetworks implements EngineNetworks {
     @Override
     public String ensure(NetworkDescription network, String driver) throws InterruptedException {
         try {
-            if (findOwned(network).isEmpty()) {
+            if (findOwned(network)
+                    .filter(found -> !ConfigOnlyNetwork.wasReplaced(engine, network, found) || !remove(found.getId()))
+                    .isEmpty()) {
                 create(network, command(network, driver));
             }
             return network.name();

@@ -31,14 +31,16 @@ abstract class HostNetworkCases extends SharedSwarmCases {
                 .expectSuccess();
         VirtualHost first = hosts.get(1);
         String config = "network create --config-only -o parent=eth0 --gateway 192.0.2.1 --subnet 192.0.2.0/24 ";
-        first.skep(config + "--ip-range 192.0.2.16/28 --aux-address printer=192.0.2.16 eth")
-                .expectSuccess();
+        first.skep(config + "--ip-range 192.0.2.64/28 eth").expectSuccess();
         docker(hosts.get(2), config + "--ip-range 192.0.2.32/28 eth").expectSuccess();
         assertThat(first.skep("network create -d macvlan --subnet 192.0.2.0/24 lan")
                         .expect(1)
                         .err())
                 .contains("--config-from");
-        swarm.skep("network create -d macvlan --scope swarm --config-from eth lan");
+        swarm.skep("network create -d macvlan --scope swarm --attachable --config-from eth lan");
+        first.skep("network rm eth").expectSuccess();
+        first.skep(config + "--ip-range 192.0.2.16/28 --aux-address printer=192.0.2.16 eth")
+                .expectSuccess();
         Path file = Files.writeString(first.home().resolve("lan.yaml"), """
                 services: {web: {image: "web:v1", networks: [lan], deploy: {mode: global}}}
                 networks: {lan: {external: true}}
