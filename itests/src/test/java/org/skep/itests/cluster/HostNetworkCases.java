@@ -25,6 +25,11 @@ abstract class HostNetworkCases extends SharedSwarmCases {
         return host.engine().docker(arguments.split(" "));
     }
 
+    private static String throughSkep(VirtualHost host, String arguments) {
+        return docker(host, "--host unix://" + host.state().resolve("docker.sock") + " " + arguments)
+                .expectSuccess();
+    }
+
     @Test
     void lanReachesTasksBeforeAndAfterAnUpdateOfTheDriver() throws IOException {
         hosts.runExternally(new byte[0], "ip", "addr", "add", "192.0.2.1/24", "dev", "lan")
@@ -86,6 +91,7 @@ abstract class HostNetworkCases extends SharedSwarmCases {
 
         assertThat(host.skep("network rm b1").expect(1).err()).contains("in use by container guest");
         docker(host, "rm -f guest").expectSuccess();
+        throughSkep(hosts.get(2), "run --rm --network b1 busybox true");
         hosts.get(2).skep("network rm b1").expectSuccess();
         SwarmFixture.eventually(
                 "the engine has no copy",

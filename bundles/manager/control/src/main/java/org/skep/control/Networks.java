@@ -38,19 +38,30 @@ public final class Networks extends ObjectReader<Network> {
         this.standalone = standalone;
     }
 
-    /** @param warnings receives the reason if this host's containers cannot use the new network */
+    /** @param warnings as for {@link #provide} */
     public Network create(NetworkSpec spec, Consumer<String> warnings) throws InterruptedException {
         Network network = api.call(leader -> leader.createNetwork(spec));
+        provide(network, warnings);
+        return network;
+    }
+
+    /**
+     * Sets up a bridge network, or an attachable network with a configuration, for this host's containers.
+     *
+     * @param warnings receives the reason if the containers cannot use the network
+     */
+    public void provide(Network network, Consumer<String> warnings) throws InterruptedException {
+        NetworkSpec spec = network.getSpec();
         String driver = network.getSpec().getDriverConfig().getName();
         if (standalone.isPresent()
+                && !PredefinedNetworks.NAMES.contains(Names.of(network))
                 && (driver.equals(PredefinedNetworks.BRIDGE) || (spec.hasNetwork() && spec.getAttachable()))) {
             try {
                 standalone.get().create(NetworkDescriptions.of(network), driver);
             } catch (SkepException e) {
-                warnings.accept("the network was created, but containers on this host cannot use it: " + e.line());
+                warnings.accept("the network exists, but containers on this host cannot use it: " + e.line());
             }
         }
-        return network;
     }
 
     public void remove(String reference) {

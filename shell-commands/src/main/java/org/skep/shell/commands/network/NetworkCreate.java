@@ -2,6 +2,7 @@ package org.skep.shell.commands.network;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -160,6 +161,9 @@ public final class NetworkCreate implements ShellCommand, Validatable {
             throw usageError("--config-only cannot be combined with --config-from, --internal, --attachable, --ingress"
                     + " or --scope swarm");
         }
+        if (configFrom.isPresent() && List.of("bridge", OVERLAY).contains(driver)) {
+            throw usageError("--config-from requires a driver such as -d macvlan");
+        }
         if (!scope.matches("|swarm") && (!scope.equals("local") || driver.equals(OVERLAY))) {
             throw usageError("'" + ValueErrors.printable(scope) + "' is not the scope of "
                     + ValueErrors.printable(driver) + " networks: omit --scope");
@@ -186,12 +190,16 @@ public final class NetworkCreate implements ShellCommand, Validatable {
             spec.setIpam(ipam());
         }
         configFrom.ifPresent(spec::setNetwork);
+        Consumer<String> warnings = warning -> session.err().println("warning: " + warning);
         Optional<Network> existing = ifNotExists.existing(() -> configOnly
                 ? configs.find(name)
                 : new ObjectLookup<Network>(control.networks()::get, Names::of).find(name));
         if (existing.isPresent()) {
             differences(existing.get().getSpec(), spec.build())
                     .warn(session, "network " + name, "remove the network to change it");
+            if (!configOnly) {
+                control.networks().provide(existing.get(), warnings);
+            }
             return Outcome.text(existing.get().getId());
         }
         if (configOnly) {
@@ -203,8 +211,12 @@ public final class NetworkCreate implements ShellCommand, Validatable {
                     "this host has a configuration network named " + name,
                     "use another name");
         }
-        Network created =
-                control.networks().create(spec.build(), warning -> session.err().println("warning: " + warning));
+        Network created = control.networks().create(spec.build(), warnings);
+        configFrom
+                .filter(config -> !attachable
+                        && !control.scope().isLimited()
+                        && configs.find(config).isEmpty())
+                .ifPresent(config -> warnings.accept("this host has no configuration network " + config));
         if (attachable && created.getSpansSwarm()) {
             // Wait for the local engine, because the next command may be a "docker run" on this network.
             for (ContainerNetworks engine : engines) {

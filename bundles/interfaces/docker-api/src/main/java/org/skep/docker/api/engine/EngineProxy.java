@@ -151,7 +151,11 @@ public final class EngineProxy implements EngineAccess {
         String target = networkIds.toEngineIds(request.forwardedTarget(
                 engineVersion, networkIds.toEngineQuery(call.exchange().rawQuery())));
         UnaryOperator<byte[]> rewriteBody = request.toString().equals("POST /containers/create")
-                ? new ContainerCreateAdapter(networkIds, call.version(), engineVersion)::adapt
+                ? body -> {
+                    byte[] adapted = new ContainerCreateAdapter(networkIds, call.version(), engineVersion).adapt(body);
+                    new MissingNetworkProvider(localEngine, Optional.ofNullable(control)).provideFor(adapted);
+                    return adapted;
+                }
                 : UnaryOperator.identity();
         try (EngineRelay relay = new EngineRelay(call.exchange(), request, engineCall, disconnectWatcher)) {
             boolean lacksVersion52 =
