@@ -53,6 +53,8 @@ abstract class HostNetworkCases extends SharedSwarmCases {
         swarm.skep("stack deploy --resolve-image never -c " + file + " site");
         Set<String> tasks = swarm.awaitRunning("site_web", 2);
         assertResponses("web v1");
+        assertThat(List.of(first.skep("network inspect lan").out(), throughSkep(first, "network inspect lan")))
+                .allSatisfy(json -> assertThat(json).contains("192.0.2.17/24", "eth0"));
 
         Path jar = Distribution.unpack().bundles().stream()
                 .filter(bundle -> bundle.getFileName().toString().startsWith("org.skep.lan"))

@@ -1,7 +1,9 @@
 package org.skep.shell.commands.network;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.skep.docker.json.NetworkTree;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
@@ -27,5 +29,10 @@ public interface ConfigNetworks {
                                 TableText.shortId(network.getId(), /* noTrunc= */ false))
                         .contains(reference))
                 .findFirst();
+    }
+
+    /** Returns the JSON of a network with the addresses that this host has assigned from its configuration. */
+    default Map<String, Object> inspect(Network network) {
+        return NetworkTree.of(network).build();
     }
 }

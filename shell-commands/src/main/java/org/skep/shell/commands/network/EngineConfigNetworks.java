@@ -3,6 +3,7 @@ package org.skep.shell.commands.network;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -15,6 +16,7 @@ import org.skep.docker.json.JsonReader;
 import org.skep.docker.json.JsonValue;
 import org.skep.docker.json.NetworkTree;
 import org.skep.http.client.EngineCall;
+import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
 import org.skep.template.Json;
@@ -49,6 +51,19 @@ public final class EngineConfigNetworks implements ConfigNetworks {
                     .toList();
         } catch (SkepException e) {
             return List.of();
+        }
+    }
+
+    @Override
+    public Map<String, Object> inspect(Network network) {
+        Map<String, Object> json = ConfigNetworks.super.inspect(network);
+        try {
+            return control.scope().isLimited()
+                    ? json
+                    : NetworkTree.withEngineFields(
+                            json, JsonReader.read(send("GET", "/networks/" + Names.of(network), "", LIST_TIMEOUT)));
+        } catch (SkepException e) {
+            return json;
         }
     }
 

@@ -15,7 +15,6 @@ import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
 import org.skep.docker.json.NetworkMembers;
-import org.skep.docker.json.NetworkTree;
 import org.skep.docker.json.Tree;
 import org.skep.protocol.Network;
 import org.skep.shell.commands.FormatOption;
@@ -67,7 +66,7 @@ public final class NetworkInspect implements ShellCommand {
 
     private Map<String, Object> tree(Network network) {
         if (!network.getSpansSwarm()) {
-            return NetworkTree.of(network).build();
+            return configs.inspect(network);
         }
         NetworkMembers members = new NetworkMembers(
                 network, control.nodes().list(), control.tasks().list());

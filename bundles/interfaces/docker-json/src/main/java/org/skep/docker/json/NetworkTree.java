@@ -2,6 +2,8 @@ package org.skep.docker.json;
 
 import java.time.OffsetDateTime;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.skep.api.ErrorCodes;
@@ -121,6 +123,19 @@ public final class NetworkTree {
                     "omit the scope and the driver");
         });
         return read(json);
+    }
+
+    /** Adds the addresses of a network that does not span hosts, which only this host's engine has. */
+    public static Map<String, Object> withEngineFields(Map<String, Object> network, JsonValue engineNetwork) {
+        Map<String, String> labels =
+                engineNetwork.get("Labels").map(JsonValue::labels).orElse(Map.of());
+        Map<String, Object> merged = new LinkedHashMap<>(network);
+        if (network.get("Id").equals(labels.get("org.skep.network"))) {
+            for (String field : List.of("EnableIPv6", "IPAM", "Options", "Containers")) {
+                engineNetwork.get(field).ifPresent(json -> merged.put(field, json.value()));
+            }
+        }
+        return merged;
     }
 
     /** Parses a network in a response of the engine. */

@@ -132,7 +132,12 @@ public record NetworkEndpoints(
                     : new WorkerNetworks(engine, assigned.get()).inspect(call.name());
         }
         if (network.isPresent()) {
-            call.respond(network.get());
+            Map<String, Object> json = network.get();
+            call.respond(
+                    json.get("Driver").equals("overlay") || scope.equals(SWARM)
+                            ? json
+                            : NetworkTree.withEngineFields(
+                                    json, JsonValue.of(engine.getObject("/networks/" + json.get("Name")))));
         } else if (scope.equals(SWARM)) {
             throw SkepException.state("NOT_FOUND", "network " + call.name() + " not found", "");
         } else {
