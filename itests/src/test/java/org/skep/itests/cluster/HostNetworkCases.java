@@ -67,6 +67,10 @@ abstract class HostNetworkCases extends SharedSwarmCases {
         assertThat(swarm.runningTasks("site_web")).isEqualTo(tasks);
         swarm.skep("service update --image web:v2 --update-monitor 1s site_web");
         assertResponses("web v2");
+        assertThat(first.skep("service update -d --publish-add 8099:80 site_web")
+                        .err())
+                .contains("cannot use the published ports");
+        assertThat(swarm.skep("service explain site_web")).contains("cannot use the published ports");
         swarm.skep("stack rm site");
         first.skep("network rm lan eth").expectSuccess();
         assertThat(docker(first, "network ls").expectSuccess()).doesNotContain("macvlan", " eth ");

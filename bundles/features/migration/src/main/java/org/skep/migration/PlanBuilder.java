@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.skep.api.network.Cidr;
+import org.skep.control.NetworkDescriptions;
 import org.skep.docker.json.JsonValue;
 import org.skep.protocol.Node;
 import org.skep.protocol.NodeSpec;
@@ -37,6 +38,13 @@ record PlanBuilder(SwarmModeState source, Findings findings) {
                 ServiceSpec spec = converter.convert(service);
                 checkConstraints(service, spec, nodes);
                 volumes.add(service, spec);
+                List<String> attached =
+                        service.networkIds().stream().map(source::networkName).toList();
+                objects.getNetworksList().stream()
+                        .filter(network ->
+                                attached.contains(network.getAnnotations().getName()))
+                        .forEach(network ->
+                                NetworkDescriptions.portWarning(network, spec).ifPresent(findings::warn));
                 objects.addServices(spec);
             });
         }

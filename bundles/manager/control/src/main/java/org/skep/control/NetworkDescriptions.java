@@ -2,10 +2,12 @@ package org.skep.control;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.skep.api.network.NetworkDescription;
 import org.skep.api.network.NetworkOptions;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
+import org.skep.protocol.ServiceSpec;
 
 /** Converts network objects to the descriptions that network drivers use. */
 public final class NetworkDescriptions {
@@ -30,5 +32,15 @@ public final class NetworkDescriptions {
                         .toList(),
                 spec.getInternal(),
                 spec.getIpv6Enabled());
+    }
+
+    /** A task sends its replies to a LAN directly, so they bypass the address translation of a published port. */
+    public static Optional<String> portWarning(NetworkSpec network, ServiceSpec service) {
+        return network.getDriverConfig().getName().matches("macvlan|ipvlan")
+                        && service.getEndpoint().getPortsCount() > 0
+                ? Optional.of("clients on network " + network.getAnnotations().getName()
+                        + " cannot use the published ports of service "
+                        + service.getAnnotations().getName() + "; they must use the addresses of its tasks")
+                : Optional.empty();
     }
 }

@@ -2,6 +2,7 @@ package org.skep.shell.commands.network;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.skep.api.command.Session;
 import org.skep.api.network.NetworkOptions;
 import org.skep.control.Control;
@@ -28,14 +29,18 @@ public final class LocalNetworkWarning {
      */
     public static void warn(Service service, Control control, Session session) {
         List<String> networks = attachedNetworks(service.getSpec());
+        if (service.getSpec().getEndpoint().getPortsCount() > 0) {
+            find(networks, control)
+                    .flatMap(network -> NetworkDescriptions.portWarning(network.getSpec(), service.getSpec()).stream())
+                    .forEach(warning -> session.err().println("warning: " + warning));
+        }
         if (!hasMultipleTasks(service.getSpec())
                 || networks.isEmpty()
                 || hasMultipleTasks(service.getPreviousSpec())
                         && attachedNetworks(service.getPreviousSpec()).containsAll(networks)) {
             return;
         }
-        String names = networks.stream()
-                .flatMap(id -> new ObjectLookup<Network>(control.networks()::get, Names::of).find(id).stream())
+        String names = find(networks, control)
                 .filter(network -> !network.getSpansSwarm()
                         && !NetworkDescriptions.of(network).options().containsKey(NetworkOptions.CONFIG_FROM)
                         && !NetworkTree.builtin(network))
@@ -48,6 +53,11 @@ public final class LocalNetworkWarning {
                             + " can reach each other on it\n");
             session.err().flush();
         }
+    }
+
+    private static Stream<Network> find(List<String> ids, Control control) {
+        return ids.stream()
+                .flatMap(id -> new ObjectLookup<Network>(control.networks()::get, Names::of).find(id).stream());
     }
 
     private static List<String> attachedNetworks(ServiceSpec spec) {

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.skep.api.scheduling.PlacementStrategy;
+import org.skep.control.NetworkDescriptions;
 import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.status.ServiceState;
@@ -94,6 +95,7 @@ final class ServiceExplainer {
                         describeUpdate().map(this::ofService).stream(),
                         describeOldContent().map(this::ofService),
                         describeVolumeProblems().map(this::ofService),
+                        describeLanPorts().map(this::ofService),
                         endpoints,
                         capacity)
                 .flatMap(lines -> lines)
@@ -113,6 +115,13 @@ final class ServiceExplainer {
                         .stream())
                 .distinct()
                 .sorted();
+    }
+
+    private Stream<String> describeLanPorts() {
+        return service.getSpec().getTask().getNetworksList().stream()
+                .flatMap(attachment -> view.networks().get(attachment.getTarget()).stream())
+                .flatMap(network -> NetworkDescriptions.portWarning(network.getSpec(), service.getSpec()).stream())
+                .map("WARNING: "::concat);
     }
 
     private Stream<String> describeOldContent() {
