@@ -40,12 +40,8 @@ record ReadBackScenario(
             post("/services/create", specs.next("services", i));
             record("services" + i, get(manager, path).required("Spec"));
             String update = specs.next("services", i);
-            // The allocator also changes the version.
-            eventually("the update of " + path, () -> {
-                post(path + "/update?version=" + get(manager, path).at("/Version/Index"), update);
-                return true;
-            });
-            record("services" + i + " updated", get(manager, path).required("Spec"));
+            update("services" + i + " updated", path, "", update);
+            update("services" + i + " rolled back", path, "&rollback=previous", update);
         }
         record(
                 "manager IDs",
@@ -53,6 +49,15 @@ record ReadBackScenario(
                         .at("/Swarm/RemoteManagers")
                         .findValues("NodeID")
                         .get(0)));
+    }
+
+    private void update(String step, String path, String query, String spec) {
+        // The allocator also changes the version.
+        eventually(step, () -> {
+            post(path + "/update?version=" + get(manager, path).at("/Version/Index") + query, spec);
+            return true;
+        });
+        record(step, get(manager, path).required("Spec"));
     }
 
     /** A node has a network only while a task uses the network. */

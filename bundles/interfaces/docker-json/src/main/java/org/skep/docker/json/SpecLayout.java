@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.skep.protocol.JsonLayout;
 import org.skep.protocol.Privileges;
-import org.skep.protocol.Service;
 import org.skep.protocol.ServiceDefaults;
 import org.skep.protocol.ServiceSpec;
 
@@ -57,10 +56,10 @@ public final class SpecLayout {
     }
 
     /** Never hides or replaces a value, because other commands may have changed the service since the request. */
-    public static Object apply(Service service, Object spec, boolean insertDefaults) {
+    public static Object apply(Map<String, Boolean> layout, Object spec, boolean insertDefaults) {
         Object result = spec;
         for (String path : OPTIONAL) {
-            Boolean sent = service.getJsonLayout().getPresentMap().get(path);
+            Boolean sent = layout.get(path);
             if (Boolean.TRUE.equals(sent)) {
                 result = edit(result, Tree.splitPath(path), value -> value == null ? defaultValue(path) : value);
             } else if (sent != null && !(insertDefaults && INSERTED_AS_DEFAULTS.contains(path))) {

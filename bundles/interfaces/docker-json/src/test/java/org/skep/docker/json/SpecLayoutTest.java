@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.skep.protocol.JsonLayouts;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 
@@ -21,7 +22,8 @@ class SpecLayoutTest {
         Service service = Service.newBuilder()
                 .setJsonLayout(SpecLayout.of(REQUEST, stored))
                 .build();
-        return JsonValue.of(SpecLayout.apply(service, ServiceTree.spec(current), /* insertDefaults= */ false));
+        return JsonValue.of(SpecLayout.apply(
+                JsonLayouts.of(service, current), ServiceTree.spec(current), /* insertDefaults= */ false));
     }
 
     @Test

@@ -21,6 +21,7 @@ import org.skep.docker.api.http.ReadHandlers;
 import org.skep.docker.json.JsonValue;
 import org.skep.docker.json.ServiceTree;
 import org.skep.docker.json.SpecLayout;
+import org.skep.protocol.JsonLayouts;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Version;
@@ -96,7 +97,13 @@ public record ServiceEndpoints(Control control, LocalEngineClient engine, ReadHa
     private static Map<String, Object> toJson(ApiCall call, Service service, boolean insertDefaults) {
         Map<String, Object> json =
                 new LinkedHashMap<>(insertDefaults ? ServiceTree.withDefaults(service) : ServiceTree.of(service));
-        json.computeIfPresent("Spec", (name, spec) -> SpecLayout.apply(service, spec, insertDefaults));
+        json.computeIfPresent(
+                "Spec",
+                (name, spec) -> SpecLayout.apply(JsonLayouts.of(service, service.getSpec()), spec, insertDefaults));
+        json.computeIfPresent(
+                "PreviousSpec",
+                (name, spec) -> SpecLayout.apply(
+                        JsonLayouts.of(service, service.getPreviousSpec()), spec, /* insertDefaults= */ false));
         if (call.version().isBefore(TASK_NETWORKS_VERSION)) {
             json.computeIfPresent("Spec", (name, spec) -> withTopLevelNetworks((Map<?, ?>) spec));
         }

@@ -24,6 +24,7 @@ import org.skep.control.server.validation.ServiceValidator;
 import org.skep.control.support.ControlErrors;
 import org.skep.control.support.ReferenceResolver;
 import org.skep.protocol.JsonLayout;
+import org.skep.protocol.JsonLayouts;
 import org.skep.protocol.Names;
 import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.Service;
@@ -195,7 +196,11 @@ public final class ServiceOperations implements ControlMethods {
             serviceWriter.check(id, service.getSpec(), resolved, tx);
             Service updated = serviceWriter.update(
                     tx, service, OnDemandJobs.withoutUnintendedRun(service.getSpec(), resolved), by);
-            return withLayout(tx, updated, layout.orElse(updated.getJsonLayout()));
+            return withLayout(
+                    tx,
+                    updated,
+                    layout.map(sent -> JsonLayouts.next(service, updated.getSpec(), sent))
+                            .orElse(updated.getJsonLayout()));
         }));
     }
 
