@@ -3,12 +3,14 @@ package org.skep.shell.commands.plugin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ServiceScope;
 import org.skep.api.SkepException;
 import org.skep.api.command.Column;
@@ -71,8 +73,8 @@ public final class PluginSet implements ShellCommand, ContextualValues {
     private final Control control;
 
     /** The plug-ins that have settings, including the built-in plug-ins. */
-    @Reference(service = Settings.class)
-    private volatile List<ServiceReference<Settings>> declarations = List.of();
+    @Reference(service = Settings.class, policy = ReferencePolicy.DYNAMIC)
+    private final List<ServiceReference<Settings>> declarations = new CopyOnWriteArrayList<>();
 
     @Activate
     public PluginSet(@Reference Control control) {
