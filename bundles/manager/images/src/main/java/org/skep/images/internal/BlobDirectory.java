@@ -32,6 +32,7 @@ import org.skep.api.util.Sha256;
 import org.skep.files.DigestDirectory;
 import org.skep.protocol.file.FileReference;
 import org.skep.protocol.image.BlobChunk;
+import org.skep.protocol.image.BlobRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -122,6 +123,13 @@ final class BlobDirectory {
         } catch (IOException e) {
             throw failed(e);
         }
+    }
+
+    BlobChunk read(BlobRequest request) {
+        if (request.getVerify()) {
+            verify(request.getDigest());
+        }
+        return read(request.getDigest(), request.getOffset(), request.getLength());
     }
 
     /** Copies a part of a blob. If that part is the whole blob and the blob is damaged, deletes the blob and fails. */

@@ -62,7 +62,7 @@ public final class ImageStoreService extends ImageStoreGrpc.ImageStoreImplBase {
     private void sendChunk(BlobRequest request, StreamObserver<BlobChunk> responses) {
         BlobChunk chunk;
         try {
-            chunk = store.blobs().read(request.getDigest(), request.getOffset(), request.getLength());
+            chunk = store.blobs().read(request);
         } catch (SkepException e) {
             responses.onError(e);
             return;

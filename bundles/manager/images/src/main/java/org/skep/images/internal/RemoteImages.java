@@ -3,6 +3,8 @@ package org.skep.images.internal;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
+import org.skep.api.util.Sha256;
 import org.skep.protocol.image.BlobChunk;
 import org.skep.protocol.image.BlobRequest;
 import org.skep.protocol.image.ManifestRequest;
@@ -17,6 +20,8 @@ import org.skep.protocol.image.ManifestSummary;
 import org.skep.rpc.ChunkReader;
 import org.skep.rpc.ChunkReader.PendingChunk;
 import org.skep.rpc.UnaryResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads images from managers. If a manager fails or lacks a blob, the next manager continues at the same offset. The
@@ -25,6 +30,8 @@ import org.skep.rpc.UnaryResponse;
  * @param managers in order of preference
  */
 record RemoteImages(List<ManagerPeer> managers) implements ImageSource {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteImages.class);
 
     @Override
     public Optional<ManifestSummary> findManifest(String repository, String reference) throws InterruptedException {
@@ -63,6 +70,29 @@ record RemoteImages(List<ManagerPeer> managers) implements ImageSource {
 
     @Override
     public void copyBlob(String digest, long offset, long length, OutputStream target)
+            throws IOException, InterruptedException {
+        MessageDigest hash = Sha256.newDigest();
+        copyRange(digest, offset, length, new DigestOutputStream(target, hash));
+        if (offset == 0
+                && !Blob.of(hash, length).digest().equals(digest)
+                && blobSize(digest).equals(OptionalLong.of(length))) {
+            requestVerification(digest);
+        }
+    }
+
+    /** A manager sends single chunks, so only the receiver notices a damaged copy. */
+    private void requestVerification(String digest) throws InterruptedException {
+        for (ManagerPeer manager : managers) {
+            try {
+                UnaryResponse.await(manager.readBlob(
+                        request(digest, 0, 0).toBuilder().setVerify(true).build()));
+            } catch (SkepException e) {
+                LOG.info("Manager {} has no verified copy of {}: {}", manager.nodeId(), digest, e.getMessage());
+            }
+        }
+    }
+
+    private void copyRange(String digest, long offset, long length, OutputStream target)
             throws IOException, InterruptedException {
         long position = offset;
         long end = offset + length;

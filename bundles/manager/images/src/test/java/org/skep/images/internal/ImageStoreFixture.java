@@ -143,7 +143,7 @@ abstract class ImageStoreFixture {
         @Override
         public Future<BlobChunk> readBlob(BlobRequest request) {
             beforeRead.accept(request);
-            return respond(() -> store.blobs().read(request.getDigest(), request.getOffset(), request.getLength()));
+            return respond(() -> store.blobs().read(request));
         }
 
         @Override

@@ -269,4 +269,18 @@ class ManagerImageStoreTest extends ImageStoreFixture {
         assertThat(first.synchronize()).isEmpty();
         assertThat(file).hasBinaryContent(OLD);
     }
+
+    @Test
+    void pullOfAWorkerRemovesADamagedCopy() throws Exception {
+        push("app:1", OLD);
+        String digest = Blob.of(OLD).digest();
+        Files.write(directory.resolve("m1").resolve(digest.substring("sha256:".length())), bytes("bad layer"));
+        RemoteImages worker = new RemoteImages(List.copyOf(managers));
+        worker.copyBlob(digest, 0, OLD.length, new ByteArrayOutputStream());
+
+        ByteArrayOutputStream retry = new ByteArrayOutputStream();
+        worker.copyBlob(digest, 0, OLD.length, retry);
+
+        assertThat(retry.toByteArray()).isEqualTo(OLD);
+    }
 }
