@@ -1,5 +1,7 @@
 package org.skep.itests.bench;
 
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -7,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.skep.itests.hosts.VirtualHost;
 import org.skep.itests.hosts.VirtualHosts;
 import org.skep.itests.peer.OrchestratorDriver;
@@ -44,6 +47,8 @@ public final class ClusterBench extends MultiHostBench {
         await(() -> orchestrator.isReady(first, fourth));
         step("the writes", () -> measureWrites(first));
         step("the replicas", () -> measureReplicas(first));
+        step("the stack", () -> measureStack(first));
+        step("the rolling update", () -> measureUpdate(first));
         step("the idle measurement", this::measureIdle);
         step("the worker failure", () -> measureWorkerFailure(first, fourth));
         step("the leader failure", this::measureLeaderFailure);
@@ -101,11 +106,79 @@ public final class ClusterBench extends MultiHostBench {
     }
 
     private void measureReplicas(VirtualHost first) {
+        double[] cold = workerTicks();
         recordResult("30 replicas over four hosts, until all run, cold", "s", timeReplicas(first, "cold"));
+        recordCpuRatio("cold", cold);
+        double[] warm = workerTicks();
         recordMedian(
                 "30 replicas over four hosts, until all run, warm",
                 rounds,
                 round -> timeReplicas(first, "thirty" + round));
+        recordCpuRatio("warm", warm);
+    }
+
+    /** Returns the CPU time of the worker's orchestrator, and that of its engine. */
+    private double[] workerTicks() {
+        VirtualHost worker = hosts.get(4);
+        return new double[] {
+            mean(List.of(worker), ClusterBench::cpuTicks),
+            cpuTicks(worker.engine().pid())
+        };
+    }
+
+    private void recordCpuRatio(String phase, double[] before) {
+        double[] now = workerTicks();
+        recordResult(
+                "worker's CPU to start and remove them, " + phase,
+                "of dockerd's",
+                (now[0] - before[0]) / (now[1] - before[1]));
+    }
+
+    /** Uses a host-mode port and DNS round-robin, because swarm mode's routing mesh needs IPVS. */
+    private void measureStack(VirtualHost manager) {
+        String stack = """
+                version: "3.8"
+                services:
+                  a: &service {image: "web:v1", deploy: {endpoint_mode: dnsrr}}
+                  b: *service
+                  c: *service
+                  d: *service
+                  front:
+                    image: "web:v1"
+                    ports: [{target: 80, published: 8080, mode: host}]
+                    deploy: {endpoint_mode: dnsrr, placement: {constraints: [node.role==worker]}}
+                """;
+        Path file = manager.home().resolve("five.yaml");
+        manager.run(stack.getBytes(StandardCharsets.UTF_8), Duration.ofMinutes(1), List.of("tee", file.toString()))
+                .expectSuccess();
+        String url = "http://" + hosts.get(4).address() + ":8080";
+        recordMedian("a stack of five services, until its first response", rounds, round -> {
+            double seconds = timeUntil(
+                    () -> orchestrator.deploy(manager, file, "five" + round),
+                    () -> hosts.runExternally(new byte[0], "curl", "-fsm", "0.2", url)
+                                    .status()
+                            == 0);
+            await(() -> orchestrator.countConvergedServices(manager, "five" + round) == 5);
+            orchestrator.removeStack(manager, "five" + round);
+            awaitNoContainers();
+            return seconds;
+        });
+    }
+
+    private void measureUpdate(VirtualHost manager) {
+        orchestrator.createService(manager, "ten", 10);
+        awaitRunning(manager, "ten", 10);
+        recordMedian("a rolling update of ten replicas, until all run", rounds, round -> {
+            List<String> old = orchestrator.runningTasks(manager, "ten");
+            return timeUntil(
+                    () -> orchestrator.runServiceCommand(manager, "update", "--detach", "--force", "ten"),
+                    () -> orchestrator.runningTasks(manager, "ten").stream()
+                                    .filter(task -> !old.contains(task))
+                                    .count()
+                            == 10);
+        });
+        orchestrator.removeService(manager, "ten");
+        awaitNoContainers();
     }
 
     private double timeReplicas(VirtualHost manager, String service) {
@@ -130,8 +203,21 @@ public final class ClusterBench extends MultiHostBench {
             double used = mean(members, ClusterBench::cpuTicks) - ticks.get(role);
             recordResult("CPU per idle " + role, "% of a core", used / TICKS_PER_SECOND / seconds * 100);
             recordResult("memory per idle " + role, "MiB", mean(members, pid -> status(pid, "VmRSS")) / 1024);
+            recordResult(
+                    "memory per idle " + role + " with its engine",
+                    "MiB",
+                    members.stream().mapToLong(this::kibWithEngine).average().orElseThrow() / 1024);
             recordResult("threads per idle " + role, "", mean(members, pid -> status(pid, "Threads")));
         });
+    }
+
+    private long kibWithEngine(VirtualHost host) {
+        return Stream.concat(
+                        orchestrator.processes(host).stream(),
+                        Stream.of(host.engine().pid()))
+                .distinct()
+                .mapToLong(pid -> status(pid, "VmRSS"))
+                .sum();
     }
 
     /** Adds up the processes of each host, and returns the mean of the hosts. */
