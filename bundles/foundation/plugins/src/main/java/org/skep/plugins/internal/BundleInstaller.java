@@ -109,12 +109,17 @@ public final class BundleInstaller {
     synchronized List<String> change(List<Replacement> replacements, Duration timeout, BooleanSupplier cancelled)
             throws InterruptedException {
         awaitFrameworkStart();
-        for (Replacement each : replacements) {
-            if (each.existing().isPresent()) {
-                starter.cancel(each.existing().get());
+        try {
+            for (Bundle affected : wiring.getDependencyClosure(replacements.stream()
+                    .flatMap(each -> each.existing().stream())
+                    .toList())) {
+                starter.cancel(affected);
             }
+            return locked(
+                    () -> new BundleTransaction(context, this, diagnostics, replacements).run(timeout, cancelled));
+        } finally {
+            starter.resume();
         }
-        return locked(() -> new BundleTransaction(context, this, diagnostics, replacements).run(timeout, cancelled));
     }
 
     /** While the daemon starts, the framework only queues the start of a bundle, so the result could not be checked. */
@@ -275,7 +280,9 @@ public final class BundleInstaller {
                     STOP_TIMEOUT,
                     GRACE_PERIOD,
                     () -> bundle.start(Bundle.START_ACTIVATION_POLICY));
-            PluginStarter.clearPending(bundle);
+            if (BundleStates.isRunning(bundle)) {
+                PluginStarter.clearPending(bundle);
+            }
         }
         if (problem.isPresent()) {
             throw startFailure(bundle, problem.get());
@@ -329,19 +336,25 @@ public final class BundleInstaller {
     /** Fails if a component fails. The bundle then stays started, because its other components may work. */
     List<String> start(Bundle bundle, Duration timeout) throws InterruptedException {
         starter.cancel(bundle);
-        return start(bundle, timeout, () -> false);
+        try {
+            return start(bundle, timeout, () -> false);
+        } finally {
+            starter.resume();
+        }
     }
 
     List<String> start(Bundle bundle, Duration timeout, BooleanSupplier cancelled) {
-        return locked(() -> {
-            try {
-                startComponents(bundle, timeout, cancelled);
-            } catch (SkepException e) {
-                // A bundle whose start is blocked must not look active.
-                throw BundleTasks.wasAborted(e) ? undo(List.of(bundle), e, () -> stopFailed(bundle, e)) : e;
-            }
-            return report("started", bundle);
-        });
+        return locked(() -> startLocked(bundle, timeout, cancelled));
+    }
+
+    List<String> startLocked(Bundle bundle, Duration timeout, BooleanSupplier cancelled) {
+        try {
+            startComponents(bundle, timeout, cancelled);
+        } catch (SkepException e) {
+            // A bundle whose start is blocked must not look active.
+            throw BundleTasks.wasAborted(e) ? undo(List.of(bundle), e, () -> stopFailed(bundle, e)) : e;
+        }
+        return report("started", bundle);
     }
 
     List<String> stop(Bundle bundle, Duration timeout) throws InterruptedException {

@@ -74,7 +74,7 @@ final class BundleTransaction {
                         drivers.put(bundle, diagnostics.drivers(bundle).registered()));
         try {
             replace();
-            start(timeout, cancelled);
+            startOrder().forEach(bundle -> installer.startComponents(bundle, timeout, cancelled));
             drivers.forEach(this::requireWorking);
         } catch (SkepException e) {
             throw BundleInstaller.undo(List.copyOf(bundles.values()), e, () -> restore(e, timeout));
@@ -112,12 +112,12 @@ final class BundleTransaction {
         });
     }
 
-    private void start(Duration timeout, BooleanSupplier cancelled) {
+    private List<Bundle> startOrder() {
         wiring.resolveBundles(affected().toList());
-        affected()
+        return affected()
                 .filter(bundle -> !stopped.contains(bundle.getSymbolicName()))
                 .sorted(librariesLast().reversed())
-                .forEach(bundle -> installer.startComponents(bundle, timeout, cancelled));
+                .toList();
     }
 
     private void requireWorking(Bundle bundle, Set<String> driversBefore) {
@@ -153,7 +153,23 @@ final class BundleTransaction {
             }
         });
         // The previous version must not fail because a user has chosen a short timeout.
-        start(Collections.max(List.of(timeout, Plugins.START_TIMEOUT)), () -> false);
+        restart(Collections.max(List.of(timeout, Plugins.START_TIMEOUT)));
+    }
+
+    /** Continues after a failure. {@link PluginStarter} retries the plug-ins that stay stopped. */
+    private void restart(Duration timeout) {
+        List<SkepException> failures = new ArrayList<>();
+        for (Bundle bundle : startOrder()) {
+            PluginStarter.setPending(bundle);
+            try {
+                installer.startLocked(bundle, timeout, () -> false);
+            } catch (SkepException e) {
+                failures.add(e);
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw failures.get(0);
+        }
     }
 
     private void reinstallIfBlocked(Replacement each) {

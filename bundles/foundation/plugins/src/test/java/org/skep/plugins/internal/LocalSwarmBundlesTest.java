@@ -325,4 +325,30 @@ class LocalSwarmBundlesTest {
 
         assertThat(bundles.present()).containsEntry("driver", new State("driver1", ""));
     }
+
+    @Test
+    void dependentThatFailsInARollbackIsRetriedAndStopsNoOther() throws Exception {
+        bundles.bring("lib1", TestJar.of("lib", "1.0.0").exporting("p").bytes());
+        for (String name : List.of("a", "b", "c")) {
+            bundles.bring(name, TestJar.of(name, "1.0.0").importing("p").bytes());
+        }
+        CompletableFuture<Void> repaired = new CompletableFuture<>();
+        framework.context().addBundleListener((SynchronousBundleListener) event -> {
+            if (event.getType() == BundleEvent.STARTED
+                    && event.getBundle().getSymbolicName().equals("b")
+                    && !repaired.isDone()) {
+                assertThatCode(() -> event.getBundle().stop(Bundle.STOP_TRANSIENT))
+                        .doesNotThrowAnyException();
+            }
+        });
+
+        assertThatThrownBy(() -> bundles.bring(
+                        "lib2", TestJar.of("lib", "2.0.0").exporting("p").bytes()))
+                .hasMessageStartingWith("b 1.0.0 failed to start");
+
+        assertThat(List.of("lib", "a", "c")).map(framework::bundle).allMatch(BundleStates::isRunning);
+        repaired.complete(null);
+        await().atMost(1, TimeUnit.MINUTES)
+                .until(() -> bundles.present().get("b").trouble().isEmpty());
+    }
 }

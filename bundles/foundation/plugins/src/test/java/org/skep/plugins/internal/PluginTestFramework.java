@@ -2,6 +2,7 @@ package org.skep.plugins.internal;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ final class PluginTestFramework implements AutoCloseable {
 
     private final org.osgi.framework.launch.Framework framework;
     private final Path stateDir;
+    private final List<BundleInstaller> installers = new ArrayList<>();
 
     PluginTestFramework(Path stateDir) throws BundleException {
         this.stateDir = stateDir;
@@ -52,7 +54,9 @@ final class PluginTestFramework implements AutoCloseable {
     }
 
     BundleInstaller installer() {
-        return new BundleInstaller(context(), diagnosis());
+        BundleInstaller installer = new BundleInstaller(context(), diagnosis());
+        installers.add(installer);
+        return installer;
     }
 
     NodeConfig config() {
@@ -69,6 +73,9 @@ final class PluginTestFramework implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
+        for (BundleInstaller installer : installers) {
+            installer.close();
+        }
         framework.stop();
         framework.waitForStop(10_000);
     }
