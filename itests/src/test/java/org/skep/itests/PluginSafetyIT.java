@@ -298,6 +298,9 @@ class PluginSafetyIT {
         withLibrary("update", "faulty", 2, "none").expectSuccess();
         assertThat(withLibrary("update", "faulty", 3, "throws").expect(1).err()).contains("rolled back");
         assertAllRun("2.0.0");
+        assertThat(node.stateDir().resolve("log/skepd.log"))
+                .content()
+                .contains("Undoing a change of bundles: " + BUNDLE + " 3.0.0 failed to start");
 
         node.skep("plugin", "rollback", "lib").expectSuccess();
 

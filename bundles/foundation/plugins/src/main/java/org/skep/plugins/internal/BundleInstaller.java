@@ -415,7 +415,10 @@ public final class BundleInstaller {
 
     static SkepException failure(String message, Throwable e) {
         Throwable cause = e.getCause() == null ? e : e.getCause();
-        String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
+        String reason = String.valueOf(cause instanceof LinkageError ? cause : cause.getMessage())
+                .lines()
+                .findFirst()
+                .orElse("");
         return SkepException.external("BUNDLE_REFUSED", message + ": " + reason, "", e);
     }
 }

@@ -19,9 +19,13 @@ import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.skep.api.SkepException;
 import org.skep.plugins.Plugins;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One change of several bundles, which is undone as a whole. The caller holds the installer's locks. */
 final class BundleTransaction {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BundleTransaction.class);
 
     private final BundleContext context;
     private final BundleInstaller installer;
@@ -77,6 +81,7 @@ final class BundleTransaction {
             startOrder().forEach(bundle -> installer.startComponents(bundle, timeout, cancelled));
             drivers.forEach(this::requireWorking);
         } catch (SkepException e) {
+            LOG.warn("Undoing a change of bundles: {}", e.getMessage(), e.getCause());
             throw BundleInstaller.undo(List.copyOf(bundles.values()), e, () -> restore(e, timeout));
         }
         return replacements.stream()
