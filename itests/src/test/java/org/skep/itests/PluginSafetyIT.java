@@ -305,6 +305,10 @@ class PluginSafetyIT {
         node.skep("plugin", "rollback", "lib").expectSuccess();
 
         assertAllRun("1.0.0");
+        assertThat(node.skep("plugin", "update", "--start-timeout", "2s", "faulty", jar(4, "blocks"))
+                        .expect(1)
+                        .err())
+                .contains("timed out after 2s");
         assertThat(node.skep("plugin", "rm", "lib").expect(1).err()).contains("needed by faulty");
         node.skep("plugin", "rm", "lib", "faulty").expectSuccess();
     }

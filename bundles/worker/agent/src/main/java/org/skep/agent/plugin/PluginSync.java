@@ -107,10 +107,12 @@ record PluginSync(SwarmBundles bundles, WorkerSession session, Predicate<String>
 
     /** Installs or updates the plug-ins in one step, unless all desired jars are installed. Returns the error. */
     private Optional<String> install(List<SwarmPlugin> group) throws InterruptedException {
-        Duration startTimeout = Collections.max(group.stream()
+        Duration startTimeout = group.stream()
+                .filter(SwarmPlugin::hasStartTimeout)
                 .map(PluginVersions::current)
                 .map(PluginVersions::startTimeout)
-                .toList());
+                .max(Duration::compareTo)
+                .orElse(PluginVersions.DEFAULT_START_TIMEOUT);
         String names = group.stream()
                 .map(plugin -> plugin.getBundle() + " " + plugin.getVersion())
                 .collect(Collectors.joining(", "));
