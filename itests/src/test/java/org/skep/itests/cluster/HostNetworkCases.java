@@ -88,7 +88,7 @@ abstract class HostNetworkCases extends SharedSwarmCases {
     @Test
     void bridgeWorksWithDockerRunUntilAnyManagerRemovesIt() {
         VirtualHost host = hosts.get(1);
-        host.skep("network create b1").expectSuccess();
+        String id = host.skep("network create b1").expectSuccess().strip();
         host.skep("service create --name once --mode global-job --network b1 busybox true")
                 .expectSuccess();
         host.skep("service rm once").expectSuccess();
@@ -97,7 +97,7 @@ abstract class HostNetworkCases extends SharedSwarmCases {
 
         assertThat(host.skep("network rm b1").expect(1).err()).contains("in use by container guest");
         docker(host, "rm -f guest").expectSuccess();
-        throughSkep(hosts.get(2), "run --rm --network b1 busybox true");
+        throughSkep(hosts.get(2), "run --rm --network " + id + " busybox true");
         hosts.get(2).skep("network rm b1").expectSuccess();
         SwarmFixture.eventually(
                 "the engine has no copy",

@@ -151,11 +151,7 @@ public final class EngineProxy implements EngineAccess {
         String target = networkIds.toEngineIds(request.forwardedTarget(
                 engineVersion, networkIds.toEngineQuery(call.exchange().rawQuery())));
         UnaryOperator<byte[]> rewriteBody = request.toString().equals("POST /containers/create")
-                ? body -> {
-                    byte[] adapted = new ContainerCreateAdapter(networkIds, call.version(), engineVersion).adapt(body);
-                    new MissingNetworkProvider(localEngine, Optional.ofNullable(control)).provideFor(adapted);
-                    return adapted;
-                }
+                ? body -> adaptCreate(body, call, engineVersion, networkIds)
                 : UnaryOperator.identity();
         try (EngineRelay relay = new EngineRelay(call.exchange(), request, engineCall, disconnectWatcher)) {
             boolean lacksVersion52 =
@@ -193,6 +189,15 @@ public final class EngineProxy implements EngineAccess {
                 relay.relayResponse(head, networkIds::toSwarmIds);
             }
         }
+    }
+
+    private byte[] adaptCreate(byte[] body, ApiCall call, ApiVersion engineVersion, NetworkIdMapper networkIds) {
+        byte[] adapted = new ContainerCreateAdapter(networkIds, call.version(), engineVersion).adapt(body);
+        if (!new MissingNetworkProvider(localEngine, Optional.ofNullable(control)).provideFor(adapted)) {
+            return adapted;
+        }
+        NetworkIdMapper current = NetworkIdMapper.of(EngineRequest.of(call), localEngine, Optional.empty());
+        return new ContainerCreateAdapter(current, call.version(), engineVersion).adapt(body);
     }
 
     private void handleWithoutEngine(ApiCall call, EngineRequest request, SkepException error) throws IOException {

@@ -19,15 +19,18 @@ record MissingNetworkProvider(LocalEngineClient engine, Optional<Control> contro
 
     private static final Logger LOG = LoggerFactory.getLogger(MissingNetworkProvider.class);
 
-    void provideFor(byte[] createRequest) {
+    /** Returns whether the engine may have a new network. */
+    boolean provideFor(byte[] createRequest) {
         if (control.isEmpty() || createRequest.length == 0) {
-            return;
+            return false;
         }
+        boolean provided = false;
         try {
             for (String name : networkNames(JsonReader.read(createRequest))) {
                 if (engine.get("/networks/" + name).isEmpty()) {
                     Networks networks = control.get().networks();
                     networks.provide(networks.get(name), LOG::warn);
+                    provided = true;
                 }
             }
         } catch (SkepException e) {
@@ -35,6 +38,7 @@ record MissingNetworkProvider(LocalEngineClient engine, Optional<Control> contro
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        return provided;
     }
 
     private static List<String> networkNames(JsonValue request) {
