@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.skep.api.SkepException;
 import org.skep.api.mount.MountedVolumes;
 
-/** Detects servers that do not respond. Only child processes access the mounts, because such a call can block forever. */
+/** Detects servers that do not respond. Only child processes access the mounts, because a call can block. */
 final class ServerMonitor {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(8);

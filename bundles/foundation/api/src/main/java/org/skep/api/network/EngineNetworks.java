@@ -2,7 +2,7 @@ package org.skep.api.network;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Sets up networks with a driver of this host's Docker Engine. A {@link NetworkDriver} can delegate to this service. */
+/** Sets up networks with a driver of this host's Docker Engine. A {@link NetworkDriver} can use this service. */
 @ProviderType
 public interface EngineNetworks {
 

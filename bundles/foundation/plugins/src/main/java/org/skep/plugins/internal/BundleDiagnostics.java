@@ -109,8 +109,8 @@ public final class BundleDiagnostics {
         } else if (bundle.getState() == Bundle.RESOLVED && !isFragment(bundle)) {
             lines.add(bundle.getSymbolicName()
                     + (PluginStarter.isPending(bundle) ? " has not started; see the skepd log" : " is stopped"));
-        } else if (bundle.getState() == Bundle.STOPPING) {
-            lines.add(bundle.getSymbolicName() + " is " + state);
+        } else if (BundleStates.isChanging(bundle)) {
+            lines.add(bundle.getSymbolicName() + " is still " + state);
         }
         for (ComponentDescriptionDTO component : components.getComponentDescriptionDTOs(bundle)) {
             lines.addAll(diagnose(component));

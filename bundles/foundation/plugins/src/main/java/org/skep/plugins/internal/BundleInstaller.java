@@ -303,9 +303,7 @@ public final class BundleInstaller {
             step.run();
             return failure;
         } catch (SkepException e) {
-            String hint = bundles.stream()
-                            .anyMatch(bundle ->
-                                    bundle.getState() == Bundle.STARTING || bundle.getState() == Bundle.STOPPING)
+            String hint = bundles.stream().anyMatch(BundleStates::isChanging)
                     ? "restart skepd on that node"
                     : "install a version that starts";
             return new SkepException(

@@ -3,6 +3,7 @@ package org.skep.plugins.internal;
 import java.util.Optional;
 import java.util.function.Function;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.Constants;
 
 /** Converts OSGi bundle state constants to names. */
 final class BundleStates {
@@ -38,5 +39,12 @@ final class BundleStates {
             }
             throw e;
         }
+    }
+
+    /** Whether the bundle's activator runs. A lazy bundle has the state STARTING until its first use. */
+    static boolean isChanging(Bundle bundle) {
+        return bundle.getState() == Bundle.STOPPING
+                || (bundle.getState() == Bundle.STARTING
+                        && bundle.getHeaders("").get(Constants.BUNDLE_ACTIVATIONPOLICY) == null);
     }
 }

@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 /** One change of several bundles, which is undone as a whole. The caller holds the installer's locks. */
 final class BundleTransaction {
 
+    /** The error code of a change that was not tried. */
+    static final String BUSY = "BUNDLE_BUSY";
+
     private static final Logger LOG = LoggerFactory.getLogger(BundleTransaction.class);
 
     private final BundleContext context;
@@ -70,6 +73,7 @@ final class BundleTransaction {
     }
 
     List<String> run(Duration timeout, BooleanSupplier cancelled) {
+        requireNoneBlocked();
 
         Map<Bundle, Set<String>> drivers = new LinkedHashMap<>();
         affected()
@@ -82,7 +86,7 @@ final class BundleTransaction {
             drivers.forEach(this::requireWorking);
         } catch (SkepException e) {
             LOG.warn("Undoing a change of bundles: {}", e.getMessage(), e.getCause());
-            throw BundleInstaller.undo(List.copyOf(bundles.values()), e, () -> restore(e, timeout));
+            throw BundleInstaller.undo(affected().toList(), e, () -> restore(e, timeout));
         }
         return replacements.stream()
                 .flatMap(each ->
@@ -90,6 +94,19 @@ final class BundleTransaction {
                                 .report(each.existing().isPresent() ? "updated" : "installed", bundles.get(each))
                                 .stream())
                 .toList();
+    }
+
+    /** The framework can neither stop nor refresh a bundle while the bundle's activator runs. */
+    private void requireNoneBlocked() {
+        for (Bundle bundle : wiring.getDependencyClosure(bundles.values())) {
+            if (BundleStates.isChanging(bundle) && installer.isBlocked(bundle.getSymbolicName())) {
+                replacements.forEach(each -> each.previous().restoreFile());
+                throw SkepException.state(
+                        BUSY,
+                        BundleInstaller.name(bundle) + " is blocked, and ignores interrupts",
+                        "wait until it continues, or restart skepd on that node");
+            }
+        }
     }
 
     private void replace() {
@@ -143,6 +160,11 @@ final class BundleTransaction {
 
     private void restore(SkepException failure, Duration timeout) {
         replacements.forEach(each -> each.previous().restoreFile());
+        // If a bundle cannot be stopped, the others must still start again.
+        affected()
+                .filter(bundle -> !stopped.contains(bundle.getSymbolicName()))
+                .filter(bundle -> bundle.getState() != Bundle.UNINSTALLED)
+                .forEach(PluginStarter::setPending);
         stopOrder().forEach(bundle -> installer.stopFailed(bundle, failure));
         for (Replacement each : List.copyOf(bundles.keySet())) {
             if (each.existing().isEmpty()) {

@@ -204,9 +204,10 @@ public final class LocalSwarmBundles implements SwarmBundles {
         failedUpdates.clear();
     }
 
-    /** A cancelled version has not failed, so the swarm may request that version again. */
+    /** A cancelled or untried version has not failed, so the swarm may request that version again. */
     private void recordFailure(String name, FailedUpdate update) {
-        if (!update.reason().code().equals(BundleTasks.CANCELLED)) {
+        if (!Set.of(BundleTasks.CANCELLED, BundleTransaction.BUSY)
+                .contains(update.reason().code())) {
             failedUpdates.put(name, update);
         }
     }

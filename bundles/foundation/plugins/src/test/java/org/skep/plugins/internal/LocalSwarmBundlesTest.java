@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -350,5 +351,43 @@ class LocalSwarmBundlesTest {
         repaired.complete(null);
         await().atMost(1, TimeUnit.MINUTES)
                 .until(() -> bundles.present().get("b").trouble().isEmpty());
+    }
+
+    @Test
+    void rollbackCompletesAfterADependentHasIgnoredInterrupts() throws Exception {
+        byte[] library = TestJar.of("lib", "1.0.0").exporting("p").bytes();
+        bundles.bring("lib1", library);
+        for (String name : List.of("a", "b", "c")) {
+            bundles.bring(name, TestJar.of(name, "1.0.0").importing("p").bytes());
+        }
+        CompletableFuture<Void> repaired = new CompletableFuture<>();
+        AtomicBoolean blocked = new AtomicBoolean();
+        framework.context().addBundleListener((SynchronousBundleListener) event -> {
+            if (event.getType() == BundleEvent.STARTING
+                    && event.getBundle().getSymbolicName().equals("b")) {
+                blocked.set(true);
+                repaired.join();
+                Thread.interrupted();
+            }
+        });
+
+        try {
+            assertThatThrownBy(() -> bundles.bring(
+                            "lib2",
+                            TestJar.of("lib", "2.0.0").exporting("p").bytes(),
+                            Plugins.START_TIMEOUT,
+                            blocked::get))
+                    .hasMessageContaining("was not undone");
+            assertThat(bundles.present().get("b").trouble()).isEqualTo("b is still starting");
+            assertThatThrownBy(() -> bundles.bring("lib1", library)).hasMessageContaining("b 1.0.0 is blocked");
+            await().atMost(1, TimeUnit.MINUTES)
+                    .until(() -> Stream.of("a", "c").map(framework::bundle).allMatch(BundleStates::isRunning));
+        } finally {
+            repaired.complete(null);
+        }
+
+        await().atMost(1, TimeUnit.MINUTES).until(() -> framework.bundle("b").getState() == Bundle.ACTIVE);
+        bundles.bring("lib1", library);
+        assertThat(framework.bundle("lib").getVersion()).hasToString("1.0.0");
     }
 }
