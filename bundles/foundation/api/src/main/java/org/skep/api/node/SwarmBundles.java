@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Manages this node's copies of the plug-in bundles that the swarm installs on every node. This service is always
@@ -52,11 +53,15 @@ public interface SwarmBundles {
         bring(digest, jar);
     }
 
-    /** Installs or updates several bundles, by digest. Skep's implementation changes all of them or none. */
-    default void bring(Map<String, byte[]> jars, Duration startTimeout, BooleanSupplier cancelled)
+    /**
+     * Installs or updates several bundles, by digest. Skep's implementation changes all of them or none.
+     *
+     * @param isDesired whether the swarm still needs the jar with a digest; the change waits for no other jar's start
+     */
+    default void bring(Map<String, byte[]> jars, Duration startTimeout, Predicate<String> isDesired)
             throws InterruptedException {
         for (Map.Entry<String, byte[]> jar : jars.entrySet()) {
-            bring(jar.getKey(), jar.getValue(), startTimeout, cancelled);
+            bring(jar.getKey(), jar.getValue(), startTimeout, () -> !isDesired.test(jar.getKey()));
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -60,6 +61,7 @@ public final class BundleInstaller {
     private final BundleContext context;
     private final FrameworkWiring wiring;
     private final BundleDiagnostics diagnostics;
+    private volatile BundleTransaction transaction;
 
     @Activate
     public BundleInstaller(BundleContext context, @Reference BundleDiagnostics diagnostics) {
@@ -88,7 +90,8 @@ public final class BundleInstaller {
         return change(
                 List.of(new Replacement(file, location, Optional.empty(), PreviousVersion.UNAVAILABLE)),
                 timeout,
-                cancelled);
+                cancelled,
+                dependent -> false);
     }
 
     /** Updates a bundle. Rolls back if the new version or one of its components fails or blocks. */
@@ -102,11 +105,17 @@ public final class BundleInstaller {
         return change(
                 List.of(new Replacement(file, bundle.getLocation(), Optional.of(bundle), previous)),
                 timeout,
-                cancelled);
+                cancelled,
+                dependent -> false);
     }
 
-    /** Installs and updates bundles in one step. If a bundle fails or blocks, restores all bundles. */
-    synchronized List<String> change(List<Replacement> replacements, Duration timeout, BooleanSupplier cancelled)
+    /**
+     * Installs and updates bundles in one step. If a bundle fails or blocks, restores all bundles.
+     *
+     * @param isObsolete whether a dependent is about to be removed or replaced
+     */
+    synchronized List<String> change(
+            List<Replacement> replacements, Duration timeout, BooleanSupplier cancelled, Predicate<Bundle> isObsolete)
             throws InterruptedException {
         awaitFrameworkStart();
         try {
@@ -115,9 +124,12 @@ public final class BundleInstaller {
                     .toList())) {
                 starter.cancel(affected);
             }
-            return locked(
-                    () -> new BundleTransaction(context, this, diagnostics, replacements).run(timeout, cancelled));
+            return locked(() -> {
+                transaction = new BundleTransaction(context, this, diagnostics, replacements, isObsolete);
+                return transaction.run(timeout, cancelled);
+            });
         } finally {
+            transaction = null;
             starter.resume();
         }
     }
@@ -356,6 +368,13 @@ public final class BundleInstaller {
     }
 
     List<String> stop(Bundle bundle, Duration timeout) throws InterruptedException {
+        BundleTransaction current = transaction;
+        return current != null && current.exclude(bundle)
+                ? exclusively(() -> stopNow(bundle, timeout))
+                : stopNow(bundle, timeout);
+    }
+
+    private List<String> stopNow(Bundle bundle, Duration timeout) throws InterruptedException {
         starter.cancel(bundle);
         PluginStarter.clearPending(bundle);
         tasks.run(bundle.getSymbolicName(), name(bundle) + " failed to stop", timeout, GRACE_PERIOD, bundle::stop);

@@ -9,7 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
@@ -46,15 +48,22 @@ final class BundleTransaction {
     /** The names of the bundles that an admin has stopped, which stay stopped. */
     private final Set<String> stopped = new HashSet<>();
 
+    /** Dependents that are about to be stopped, removed or replaced. They must neither delay nor fail the change. */
+    private final Set<Bundle> excluded = ConcurrentHashMap.newKeySet();
+
+    private final Predicate<Bundle> isObsolete;
+
     BundleTransaction(
             BundleContext context,
             BundleInstaller installer,
             BundleDiagnostics diagnostics,
-            List<Replacement> replacements) {
+            List<Replacement> replacements,
+            Predicate<Bundle> isObsolete) {
         this.context = context;
         this.installer = installer;
         this.diagnostics = diagnostics;
         this.replacements = replacements;
+        this.isObsolete = isObsolete;
         wiring = context.getBundle(0).adapt(FrameworkWiring.class);
         for (Replacement replacement : replacements) {
             replacement.existing().ifPresent(bundle -> {
@@ -82,7 +91,11 @@ final class BundleTransaction {
                         drivers.put(bundle, diagnostics.drivers(bundle).registered()));
         try {
             replace();
-            startOrder().forEach(bundle -> installer.startComponents(bundle, timeout, cancelled));
+            startOrder()
+                    .forEach(bundle -> startUnlessExcluded(
+                            bundle,
+                            () -> installer.startComponents(
+                                    bundle, timeout, () -> cancelled.getAsBoolean() || isExcluded(bundle))));
             drivers.forEach(this::requireWorking);
         } catch (SkepException e) {
             LOG.warn("Undoing a change of bundles: {}", e.getMessage(), e.getCause());
@@ -142,8 +155,36 @@ final class BundleTransaction {
                 .toList();
     }
 
+    /** Returns whether the bundle is a dependent. May be called from any thread. */
+    boolean exclude(Bundle bundle) {
+        if (dependents.contains(bundle)) {
+            excluded.add(bundle);
+        }
+        return excluded.contains(bundle);
+    }
+
+    private boolean isExcluded(Bundle bundle) {
+        return excluded.contains(bundle) || (dependents.contains(bundle) && isObsolete.test(bundle) && exclude(bundle));
+    }
+
+    /** Leaves an excluded dependent to {@link PluginStarter}, because the swarm may request the dependent again. */
+    private void startUnlessExcluded(Bundle bundle, Runnable start) {
+        try {
+            if (!isExcluded(bundle)) {
+                start.run();
+                return;
+            }
+        } catch (SkepException e) {
+            if (!isExcluded(bundle)) {
+                throw e;
+            }
+            installer.stopFailed(bundle, e);
+        }
+        PluginStarter.setPending(bundle);
+    }
+
     private void requireWorking(Bundle bundle, Set<String> driversBefore) {
-        if (uninstalled.contains(bundle)) {
+        if (uninstalled.contains(bundle) || isExcluded(bundle)) {
             return;
         }
         diagnostics.faults(bundle).stream()
@@ -189,7 +230,7 @@ final class BundleTransaction {
         for (Bundle bundle : startOrder()) {
             PluginStarter.setPending(bundle);
             try {
-                installer.startLocked(bundle, timeout, () -> false);
+                startUnlessExcluded(bundle, () -> installer.startLocked(bundle, timeout, () -> isExcluded(bundle)));
             } catch (SkepException e) {
                 failures.add(e);
             }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -128,12 +129,13 @@ public final class LocalSwarmBundles implements SwarmBundles {
     @Override
     public void bring(String digest, byte[] jar, Duration startTimeout, BooleanSupplier cancelled)
             throws InterruptedException {
-        bring(Map.of(digest, jar), startTimeout, cancelled);
+        bring(Map.of(digest, jar), startTimeout, each -> !each.equals(digest) || !cancelled.getAsBoolean());
     }
 
     @Override
-    public synchronized void bring(Map<String, byte[]> jars, Duration startTimeout, BooleanSupplier cancelled)
+    public synchronized void bring(Map<String, byte[]> jars, Duration startTimeout, Predicate<String> isDesired)
             throws InterruptedException {
+        BooleanSupplier cancelled = () -> !jars.keySet().stream().allMatch(isDesired);
         if (cancelled.getAsBoolean()) {
             throw BundleTasks.cancelled("the plug-in was not installed");
         }
@@ -162,7 +164,11 @@ public final class LocalSwarmBundles implements SwarmBundles {
         }
         validate(digests.keySet());
         files.change(names, () -> {
-            replace(digests, startTimeout, cancelled);
+            replace(
+                    digests,
+                    startTimeout,
+                    cancelled,
+                    bundle -> files.isSwarmPlugin(bundle) && !isDesired.test(files.digest(bundle.getSymbolicName())));
             return null;
         });
         // Record the digests only when the launcher can no longer restore the previous jars.
@@ -174,7 +180,11 @@ public final class LocalSwarmBundles implements SwarmBundles {
         return names.stream().anyMatch(name -> installer.find(name).isPresent() || installer.isBlocked(name));
     }
 
-    private void replace(Map<BundleFile, String> digests, Duration startTimeout, BooleanSupplier cancelled)
+    private void replace(
+            Map<BundleFile, String> digests,
+            Duration startTimeout,
+            BooleanSupplier cancelled,
+            Predicate<Bundle> isObsolete)
             throws InterruptedException {
         List<Replacement> replacements = new ArrayList<>();
         try {
@@ -185,7 +195,7 @@ public final class LocalSwarmBundles implements SwarmBundles {
                         installer.locked(() -> findReplaced(file)),
                         files.saveSwarmPlugin(file)));
             }
-            installer.change(replacements, startTimeout, cancelled);
+            installer.change(replacements, startTimeout, cancelled, isObsolete);
         } catch (SkepException e) {
             for (Replacement replacement : replacements) {
                 if (replacement.existing().isEmpty()) {

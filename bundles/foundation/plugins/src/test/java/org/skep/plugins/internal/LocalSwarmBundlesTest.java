@@ -10,14 +10,19 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +35,7 @@ import org.osgi.framework.SynchronousBundleListener;
 import org.skep.api.SkepException;
 import org.skep.api.node.SwarmBundles;
 import org.skep.api.node.SwarmBundles.State;
+import org.skep.api.util.Threads;
 import org.skep.plugins.BundleInfo;
 import org.skep.plugins.Plugins;
 
@@ -278,16 +284,16 @@ class LocalSwarmBundlesTest {
 
     @Test
     void changesAllBundlesOrNone() throws Exception {
-        bundles.bring(pair(1, TestJar.of("driver", "1.0.0")), Plugins.START_TIMEOUT, () -> false);
+        bundles.bring(pair(1, TestJar.of("driver", "1.0.0")), Plugins.START_TIMEOUT, digest -> true);
         Map<String, byte[]> broken = pair(2, TestJar.of("driver", "2.0.0").with("Bundle-Activator", "p.Missing"));
 
-        assertThatThrownBy(() -> bundles.bring(broken, Plugins.START_TIMEOUT, () -> false))
+        assertThatThrownBy(() -> bundles.bring(broken, Plugins.START_TIMEOUT, digest -> true))
                 .hasMessageStartingWith("driver 2.0.0 failed to start");
         assertThat(List.of("lib", "driver"))
                 .map(framework::bundle)
                 .allMatch(bundle -> bundle.getVersion().getMajor() == 1 && BundleStates.isRunning(bundle));
 
-        bundles.bring(pair(3, TestJar.of("driver", "3.0.0")), Plugins.START_TIMEOUT, () -> false);
+        bundles.bring(pair(3, TestJar.of("driver", "3.0.0")), Plugins.START_TIMEOUT, digest -> true);
         assertThat(bundles.present())
                 .isEqualTo(Map.of("lib", new State("lib3", ""), "driver", new State("driver3", "")));
     }
@@ -308,7 +314,7 @@ class LocalSwarmBundlesTest {
 
     @Test
     void failedUpdateOfALibraryRestartsItsDependents() throws Exception {
-        bundles.bring(pair(1, TestJar.of("driver", "1.0.0")), Plugins.START_TIMEOUT, () -> false);
+        bundles.bring(pair(1, TestJar.of("driver", "1.0.0")), Plugins.START_TIMEOUT, digest -> true);
         // The driver cannot run with the new version of the library.
         framework.context().addBundleListener((SynchronousBundleListener) event -> {
             if (event.getType() == BundleEvent.STARTED
@@ -389,5 +395,54 @@ class LocalSwarmBundlesTest {
         await().atMost(1, TimeUnit.MINUTES).until(() -> framework.bundle("b").getState() == Bundle.ACTIVE);
         bundles.bring("lib1", library);
         assertThat(framework.bundle("lib").getVersion()).hasToString("1.0.0");
+    }
+
+    /** Starts an update of a library, and returns when the start of the dependent "b" blocks. */
+    private FutureTask<Void> blockedUpdate(Predicate<String> isDesired) throws Exception {
+        bundles.bring("lib1", TestJar.of("lib", "1.0.0").exporting("p").bytes());
+        for (String name : List.of("a", "b", "c")) {
+            bundles.bring(name, TestJar.of(name, "1.0.0").importing("p").bytes());
+        }
+        Semaphore start = new Semaphore(0);
+        framework.context().addBundleListener((SynchronousBundleListener) event -> {
+            if (event.getType() == BundleEvent.STARTING
+                    && event.getBundle().getSymbolicName().equals("b")) {
+                catchThrowable(start::acquire);
+            }
+        });
+        FutureTask<Void> update = new FutureTask<>(() -> {
+            bundles.bring(
+                    Map.of("lib2", TestJar.of("lib", "2.0.0").exporting("p").bytes()),
+                    Duration.ofMinutes(5),
+                    isDesired);
+            return null;
+        });
+        Threads.start("update", update);
+        await().atMost(1, TimeUnit.MINUTES).until(start::hasQueuedThreads);
+        return update;
+    }
+
+    @Test
+    void stopOfABlockedDependentLetsTheUpdateComplete() throws Exception {
+        FutureTask<Void> update = blockedUpdate(digest -> true);
+
+        plugins.stop("b", Plugins.START_TIMEOUT).apply();
+
+        assertThat(update).succeedsWithin(1, TimeUnit.MINUTES);
+        assertThat(List.of("lib", "a", "c")).map(framework::bundle).allMatch(BundleStates::isRunning);
+        assertThat(bundles.present().get("b").trouble()).isEqualTo("b is stopped");
+    }
+
+    @Test
+    void removalOfABlockedDependentLetsTheUpdateComplete() throws Exception {
+        Set<String> removed = ConcurrentHashMap.newKeySet();
+        FutureTask<Void> update = blockedUpdate(digest -> !removed.contains(digest));
+
+        removed.add("b");
+
+        assertThat(update).succeedsWithin(1, TimeUnit.MINUTES);
+        bundles.remove("b");
+        assertThat(bundles.present())
+                .isEqualTo(Map.of("lib", new State("lib2", ""), "a", new State("a", ""), "c", new State("c", "")));
     }
 }

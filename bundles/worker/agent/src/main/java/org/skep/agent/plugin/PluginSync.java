@@ -126,7 +126,7 @@ record PluginSync(SwarmBundles bundles, WorkerSession session, Predicate<String>
                             plugin.getFile().getDigest(),
                             new Download(plugin.getFile(), new ArtifactFetcher(session)).content());
                 }
-                bundles.bring(jars, startTimeout, () -> !jars.keySet().stream().allMatch(isDesired));
+                bundles.bring(jars, startTimeout, isDesired);
                 LOG.info("Installed plug-in {} from the swarm", names);
             }
             return Optional.empty();
