@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,11 @@ class WorkerPluginsTest extends WorkerTestBase {
                 throw SkepException.state("REFUSED", refusal, "");
             }
             present.put(new String(jar).replaceAll(" .*", ""), new State(digest, ""));
+        }
+
+        @Override
+        public Set<String> dependents(String name) {
+            return Map.of("lib", Set.of("driver"), "driver", Set.of("tool")).getOrDefault(name, Set.of());
         }
 
         @Override
@@ -97,7 +103,7 @@ class WorkerPluginsTest extends WorkerTestBase {
         SwarmPlugin a = plugin("a", "1");
         assignPlugins(a, plugin("b", "1"));
         registerBundles();
-        eventually("both plug-ins are installed", () -> bundles.present.keySet().equals(java.util.Set.of("a", "b")));
+        eventually("both plug-ins are installed", () -> bundles.present.keySet().equals(Set.of("a", "b")));
         eventually(
                 "the node reports its status",
                 () -> reportedPlugins().size() == 2 && reportedPlugins().contains(status(a, "")));
@@ -164,5 +170,29 @@ class WorkerPluginsTest extends WorkerTestBase {
         await("t1", org.skep.protocol.TaskState.RUNNING);
 
         assertThat(bundles.present).containsKey("a");
+    }
+
+    @Test
+    void dependentsAreNotReportedWhileTheirLibraryChanges() throws InterruptedException {
+        registerBundles();
+        SwarmPlugin driver = plugin("driver", "1");
+        SwarmPlugin tool = plugin("tool", "1");
+        SwarmPlugin other = plugin("other", "1");
+        assignPlugins(driver, tool, other, plugin("lib", "1"));
+        eventually("all plug-ins run", () -> runningIds().size() == 4);
+
+        bundles.start.acquire();
+        assignPlugins(driver, tool, other, plugin("lib", "2"));
+        eventually("only the independent plug-in runs", () -> runningIds().equals(List.of("other-id")));
+
+        bundles.start.release();
+        eventually("all plug-ins run again", () -> runningIds().size() == 4);
+    }
+
+    private List<String> runningIds() {
+        return reportedPlugins().stream()
+                .filter(status -> !status.getDigest().isEmpty())
+                .map(HostPlugin::getId)
+                .toList();
     }
 }

@@ -18,7 +18,7 @@ record PluginNodeStatus(Node node, State state, String problem) {
 
     enum State {
         RUNNING,
-        /** The node has not reported on the current version yet. */
+        /** The node is installing or restarting the plug-in. */
         PENDING,
         FAILED,
         /** The node is down. */

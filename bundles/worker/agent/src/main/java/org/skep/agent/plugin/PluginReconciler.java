@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.skep.agent.support.RetryingReconciler;
 import org.skep.api.node.SwarmBundles;
@@ -18,12 +19,14 @@ import org.skep.store.loop.Loop;
  */
 public final class PluginReconciler {
 
+    private final Loop loop;
     private final RetryingReconciler<List<SwarmPlugin>, List<HostPlugin>> reconciler;
 
     /** A running attempt reads this set, so that a blocked start does not delay its replacement. */
     private volatile Set<String> desiredDigests = Set.of();
 
     public PluginReconciler(Loop loop, ExecutorService blockingExecutor) {
+        this.loop = loop;
         reconciler = new RetryingReconciler<>(loop, blockingExecutor, List.of(), statuses -> statuses.stream()
                 .allMatch(plugin -> plugin.getProblem().isEmpty()));
     }
@@ -34,8 +37,12 @@ public final class PluginReconciler {
     }
 
     public void setBundles(Optional<SwarmBundles> bundles) {
-        reconciler.setStep(bundles.map(present -> (desired, session) ->
-                new PluginSync(present, session, digest -> desiredDigests.contains(digest)).run(desired)));
+        reconciler.setStep(bundles.map(present -> (desired, session) -> new PluginSync(
+                        present,
+                        session,
+                        digest -> desiredDigests.contains(digest),
+                        names -> loop.execute(() -> onRestart(desired, names)))
+                .run(desired)));
     }
 
     /** @param onStateChange called when {@link #state} changes */
@@ -44,10 +51,22 @@ public final class PluginReconciler {
                 plugins.stream().map(plugin -> plugin.getFile().getDigest()).collect(Collectors.toSet());
         reconciler.setDesired(plugins, session, onStateChange);
         // A version that is being replaced must not count as running, because its update may be cancelled.
+        reportAsPending(status -> !desiredDigests.contains(status.getDigest()));
+    }
+
+    private void onRestart(List<SwarmPlugin> plugins, Set<String> names) {
+        Set<String> ids = plugins.stream()
+                .filter(plugin -> names.contains(plugin.getBundle()))
+                .map(SwarmPlugin::getId)
+                .collect(Collectors.toSet());
+        reportAsPending(status -> status.getProblem().isEmpty() && ids.contains(status.getId()));
+    }
+
+    private void reportAsPending(Predicate<HostPlugin> isPending) {
         reconciler.setInterimStatus(state().stream()
-                .map(status -> desiredDigests.contains(status.getDigest())
-                        ? status
-                        : status.toBuilder().clearDigest().build())
+                .map(status -> isPending.test(status)
+                        ? status.toBuilder().clearDigest().build()
+                        : status)
                 .toList());
     }
 

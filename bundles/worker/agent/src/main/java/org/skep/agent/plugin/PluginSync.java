@@ -3,12 +3,14 @@ package org.skep.agent.plugin;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.skep.agent.support.ArtifactFetcher;
@@ -26,8 +28,10 @@ import org.slf4j.LoggerFactory;
  * One pass that installs, updates and removes plug-ins on this node to match the swarm's list.
  *
  * @param isDesired whether the swarm's newest list has the jar with this digest
+ * @param onRestart receives the symbolic names of the plug-ins that a change is about to restart
  */
-record PluginSync(SwarmBundles bundles, WorkerSession session, Predicate<String> isDesired) {
+record PluginSync(
+        SwarmBundles bundles, WorkerSession session, Predicate<String> isDesired, Consumer<Set<String>> onRestart) {
 
     private static final Logger LOG = LoggerFactory.getLogger(PluginSync.class);
 
@@ -54,8 +58,11 @@ record PluginSync(SwarmBundles bundles, WorkerSession session, Predicate<String>
                             ? present.get(plugin.getBundle())
                             : new SwarmBundles.State("", problem)));
         }
+        // A later group may have restarted a plug-in.
+        Map<String, SwarmBundles.State> last = bundles.present();
         return desired.stream()
-                .map(plugin -> status(plugin, states.get(plugin.getId())))
+                .map(plugin -> status(
+                        plugin, isInstalled(plugin, last) ? last.get(plugin.getBundle()) : states.get(plugin.getId())))
                 .toList();
     }
 
@@ -126,6 +133,9 @@ record PluginSync(SwarmBundles bundles, WorkerSession session, Predicate<String>
                             plugin.getFile().getDigest(),
                             new Download(plugin.getFile(), new ArtifactFetcher(session)).content());
                 }
+                Set<String> dependents = new HashSet<>();
+                group.forEach(plugin -> addDependents(plugin.getBundle(), dependents));
+                onRestart.accept(dependents);
                 bundles.bring(jars, startTimeout, isDesired);
                 LOG.info("Installed plug-in {} from the swarm", names);
             }
@@ -135,6 +145,14 @@ record PluginSync(SwarmBundles bundles, WorkerSession session, Predicate<String>
         } catch (RuntimeException | LinkageError e) {
             LOG.error("Cannot install {}", names, e);
             return Optional.of("its installation failed; see the skepd log on that node");
+        }
+    }
+
+    private void addDependents(String name, Set<String> found) {
+        for (String dependent : bundles.dependents(name)) {
+            if (found.add(dependent)) {
+                addDependents(dependent, found);
+            }
         }
     }
 }
