@@ -3,16 +3,24 @@ package org.skep.shell.commands.network;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import org.skep.api.SkepException;
+import org.skep.api.command.Session;
 import org.skep.docker.json.NetworkTree;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
+import org.skep.shell.commands.ObjectLookup;
 import org.skep.shell.commands.listing.TableText;
 
 /** The configuration networks of this host, which are not objects of the swarm. Their driver is {@code null}. */
 public interface ConfigNetworks {
 
-    /** Returns no networks if the host has no engine, or if the user is limited to stacks. */
+    /**
+     * Returns no networks if the node runs processes, or if the user is limited to stacks.
+     *
+     * @throws SkepException if the engine does not respond
+     */
     List<Network> list();
 
     /** Returns the new network's ID. */
@@ -29,6 +37,27 @@ public interface ConfigNetworks {
                                 TableText.shortId(network.getId(), /* noTrunc= */ false))
                         .contains(reference))
                 .findFirst();
+    }
+
+    /** Finds a network on this host, or else in the swarm. Without the engine, no network counts as missing. */
+    default Network get(String reference, Function<String, Network> swarm) {
+        Optional<Network> config;
+        try {
+            config = find(reference);
+        } catch (SkepException engineFailure) {
+            return new ObjectLookup<Network>(swarm, Names::of).find(reference).orElseThrow(() -> engineFailure);
+        }
+        return config.orElseGet(() -> swarm.apply(reference));
+    }
+
+    /** For commands that must also work without the engine. */
+    default List<Network> listOrWarn(Session session) {
+        try {
+            return list();
+        } catch (SkepException e) {
+            session.err().println("warning: cannot read this host's configuration networks: " + e.getMessage());
+            return List.of();
+        }
     }
 
     /** Returns the JSON of a network with the addresses that this host has assigned from its configuration. */

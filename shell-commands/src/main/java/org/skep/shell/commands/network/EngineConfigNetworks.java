@@ -7,10 +7,13 @@ import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.node.EngineAddress;
 import org.skep.api.node.NodeConfig;
+import org.skep.api.runtime.NodeRuntime;
 import org.skep.control.Control;
 import org.skep.docker.json.JsonReader;
 import org.skep.docker.json.JsonValue;
@@ -33,6 +36,9 @@ public final class EngineConfigNetworks implements ConfigNetworks {
     private final Control control;
     private final NodeConfig config;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile NodeRuntime runtime;
+
     @Activate
     public EngineConfigNetworks(@Reference Control control, @Reference NodeConfig config) {
         this.control = control;
@@ -41,17 +47,13 @@ public final class EngineConfigNetworks implements ConfigNetworks {
 
     @Override
     public List<Network> list() {
-        if (control.scope().isLimited()) {
+        if (control.scope().isLimited() || !usesEngine()) {
             return List.of();
         }
-        try {
-            return JsonReader.read(send("GET", "/networks", "", LIST_TIMEOUT)).list(json -> json).stream()
-                    .filter(json -> json.get("ConfigOnly").map(JsonValue::flag).orElse(false))
-                    .map(NetworkTree::ofEngine)
-                    .toList();
-        } catch (SkepException e) {
-            return List.of();
-        }
+        return JsonReader.read(send("GET", "/networks", "", LIST_TIMEOUT)).list(json -> json).stream()
+                .filter(json -> json.get("ConfigOnly").map(JsonValue::flag).orElse(false))
+                .map(NetworkTree::ofEngine)
+                .toList();
     }
 
     @Override
@@ -93,8 +95,15 @@ public final class EngineConfigNetworks implements ConfigNetworks {
         control.hostAccess().createNetwork(spec.getAnnotations().getName(), "macvlan");
     }
 
+    private boolean usesEngine() {
+        NodeRuntime current = runtime;
+        return current == null
+                ? config.runtime() != NodeConfig.RuntimeChoice.PROCESS
+                : current.name().equals("docker");
+    }
+
     private byte[] send(String method, String target, String body, Duration timeout) {
-        if (config.runtime() == NodeConfig.RuntimeChoice.PROCESS) {
+        if (!usesEngine()) {
             throw SkepException.state("NO_ENGINE", "a configuration network requires the Docker runtime", "");
         }
         try {

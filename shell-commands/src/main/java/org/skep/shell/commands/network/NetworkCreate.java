@@ -205,7 +205,9 @@ public final class NetworkCreate implements ShellCommand, Validatable {
         if (configOnly) {
             return Outcome.text(configs.create(spec.build()));
         }
-        if (configs.find(name).isPresent()) {
+        List<String> configNames =
+                configs.listOrWarn(session).stream().map(Names::of).toList();
+        if (configNames.contains(name)) {
             throw SkepException.state(
                     ErrorCodes.NAME_CONFLICT,
                     "this host has a configuration network named " + name,
@@ -213,9 +215,7 @@ public final class NetworkCreate implements ShellCommand, Validatable {
         }
         Network created = control.networks().create(spec.build(), warnings);
         configFrom
-                .filter(config -> !attachable
-                        && !control.scope().isLimited()
-                        && configs.find(config).isEmpty())
+                .filter(config -> !attachable && !control.scope().isLimited() && !configNames.contains(config))
                 .ifPresent(config -> warnings.accept("this host has no configuration network " + config));
         if (attachable && created.getSpansSwarm()) {
             // Wait for the local engine, because the next command may be a "docker run" on this network.

@@ -58,10 +58,7 @@ public final class NetworkInspect implements ShellCommand {
 
     @Override
     public Outcome run(Session session) {
-        return format.print(
-                references,
-                reference -> tree(configs.find(reference)
-                        .orElseGet(() -> control.networks().get(reference))));
+        return format.print(references, reference -> tree(configs.get(reference, control.networks()::get)));
     }
 
     private Map<String, Object> tree(Network network) {

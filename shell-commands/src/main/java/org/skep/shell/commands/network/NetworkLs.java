@@ -61,7 +61,7 @@ public final class NetworkLs implements ShellCommand {
     @Override
     public Outcome run(Session session) {
         Predicate<Network> matches = filter.toPredicate(keys(filter.has(DANGLING) ? usedNetworkIds() : Set.of()));
-        List<Network> networks = Stream.concat(control.networks().list().stream(), configs.list().stream())
+        List<Network> networks = Stream.concat(control.networks().list().stream(), configs.listOrWarn(session).stream())
                 .filter(matches)
                 .sorted(Comparator.comparing(
                         network -> network.getSpec().getAnnotations().getName(), new NaturalOrder()))

@@ -17,6 +17,7 @@ import org.skep.api.command.StackScoped;
 import org.skep.control.Control;
 import org.skep.control.access.Needs;
 import org.skep.control.access.Permission;
+import org.skep.docker.json.NetworkTree;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.shell.commands.Confirmation;
@@ -67,12 +68,20 @@ public final class NetworkRm implements ShellCommand {
                 .removeEach(
                         confirmIngressRemoval(
                                 ifExists.select(references, reference -> lookup.exists(reference, session)), session),
-                        reference -> configs.find(reference).ifPresentOrElse(configs::remove, () -> control.networks()
-                                .remove(reference)));
+                        this::remove);
+    }
+
+    private void remove(String reference) {
+        Network network = get(reference);
+        if (NetworkTree.isConfigOnly(network)) {
+            configs.remove(network);
+        } else {
+            control.networks().remove(reference);
+        }
     }
 
     private Network get(String reference) {
-        return configs.find(reference).orElseGet(() -> control.networks().get(reference));
+        return configs.get(reference, control.networks()::get);
     }
 
     /** Returns the references to remove, without any ingress network whose removal the user does not confirm. */

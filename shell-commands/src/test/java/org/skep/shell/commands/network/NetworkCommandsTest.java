@@ -3,14 +3,20 @@ package org.skep.shell.commands.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.skep.api.command.Outcome;
 import org.skep.api.network.ContainerNetworks;
 import org.skep.api.network.NetworkDescription;
+import org.skep.api.node.NodeConfig;
 import org.skep.protocol.Annotations;
 import org.skep.protocol.Driver;
 import org.skep.protocol.IPAMConfig;
@@ -275,5 +281,30 @@ class NetworkCommandsTest {
                 .containsPattern("lan +macvlan +swarm");
         CommandRunner.run(new NetworkRm(control, configs), session, "eth");
         assertThat(configs.list()).isEmpty();
+    }
+
+    @Test
+    void unreachableEngineDoesNotCountAsAMissingNetwork(@TempDir Path directory) {
+        ConfigNetworks configs = new EngineConfigNetworks(
+                control,
+                new NodeConfig(
+                        "1",
+                        directory,
+                        "host",
+                        new InetSocketAddress(0),
+                        NodeConfig.RuntimeChoice.DOCKER,
+                        Optional.of("unix://" + directory.resolve("missing")),
+                        Map.of(),
+                        NodeConfig.LogLevel.INFO));
+        CommandRunner.run(new NetworkCreate(control, configs, List.of()), session, "back");
+
+        for (String flag : List.of("--force", "--if-exists")) {
+            assertThatThrownBy(() -> CommandRunner.run(new NetworkRm(control, configs), session, flag, "eth"))
+                    .hasMessageContaining("Docker Engine");
+        }
+        assertThat(CommandRunner.print(CommandRunner.run(new NetworkLs(control, configs), session)))
+                .contains("back");
+        CommandRunner.run(new NetworkRm(control, configs), session, "back");
+        assertThat(control.networks).isEmpty();
     }
 }

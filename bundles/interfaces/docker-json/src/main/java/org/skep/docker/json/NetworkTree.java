@@ -158,7 +158,7 @@ public final class NetworkTree {
         return request;
     }
 
-    private static boolean isConfigOnly(Network network) {
+    public static boolean isConfigOnly(Network network) {
         return driver(network).equals("null") && !builtin(network);
     }
 
