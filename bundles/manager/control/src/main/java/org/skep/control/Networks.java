@@ -2,14 +2,21 @@ package org.skep.control;
 
 import static org.skep.control.LeaderStub.reference;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.api.network.StandaloneNetworks;
+import org.skep.api.util.Threads;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
@@ -22,6 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class Networks extends ObjectReader<Network> {
 
     private static final Logger LOG = LoggerFactory.getLogger(Networks.class);
+
+    private static final Duration ENGINE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Optional<StandaloneNetworks> standalone;
 
@@ -57,7 +66,10 @@ public final class Networks extends ObjectReader<Network> {
                 && !PredefinedNetworks.NAMES.contains(Names.of(network))
                 && (driver.equals(PredefinedNetworks.BRIDGE) || (spec.hasNetwork() && spec.getAttachable()))) {
             try {
-                standalone.get().create(NetworkDescriptions.of(network), driver);
+                withTimeout(() -> {
+                    standalone.get().create(NetworkDescriptions.of(network), driver);
+                    return null;
+                });
             } catch (SkepException e) {
                 warnings.accept("the network exists, but containers on this host cannot use it: " + e.line());
             }
@@ -67,8 +79,8 @@ public final class Networks extends ObjectReader<Network> {
     public void remove(String reference) {
         Network network = get(reference);
         String id = network.getId();
-        List<String> containers =
-                onEngine(network, engine -> engine.containers(id)).orElse(List.of());
+        Optional<List<String>> response = onEngine(network, engine -> engine.containers(id));
+        List<String> containers = response.orElse(List.of());
         if (!containers.isEmpty()) {
             throw SkepException.state(
                     ErrorCodes.IN_USE,
@@ -76,17 +88,41 @@ public final class Networks extends ObjectReader<Network> {
                     "stop or disconnect the container first");
         }
         api.call(leader -> leader.removeNetwork(reference(id)));
-        // The next command may need the subnet.
-        onEngine(network, engine -> engine.remove(id));
+        if (response.isPresent()) {
+            // The next command may need the subnet.
+            onEngine(network, engine -> engine.remove(id));
+        }
     }
 
     /** An engine that is down must not prevent a change of the swarm. The manager removes the copy later. */
     private <T> Optional<T> onEngine(Network network, Function<StandaloneNetworks, T> request) {
         try {
-            return network.getSpansSwarm() ? Optional.empty() : standalone.map(request);
+            return network.getSpansSwarm() ? Optional.empty() : withTimeout(() -> standalone.map(request));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
         } catch (RuntimeException e) {
             LOG.debug("Cannot reach the engine", e);
             return Optional.empty();
+        }
+    }
+
+    /** The engine's client has no timeout, but ends a request after an interrupt. */
+    private static <T> T withTimeout(Callable<T> request) throws InterruptedException {
+        FutureTask<T> task = new FutureTask<>(request);
+        Threads.start("skep-engine-network", task);
+        try {
+            return task.get(ENGINE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
+        } catch (TimeoutException e) {
+            throw SkepException.external(
+                    "ENGINE_TIMEOUT",
+                    "the Docker Engine did not respond within " + ENGINE_TIMEOUT.toSeconds() + "s",
+                    "when the engine works, repeat the command with --if-not-exists",
+                    e);
+        } finally {
+            task.cancel(true);
         }
     }
 }

@@ -18,6 +18,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,13 +27,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.skep.api.network.StandaloneNetworks;
 import org.skep.control.Clusters;
 import org.skep.control.LeaderStub;
 import org.skep.control.Networks;
@@ -256,5 +260,20 @@ class TypedCallsTest {
 
         assertThat(invitation).isEqualTo(new Clusters.Invitation("SWMTKN", List.of("a:2377")));
         assertThat(invitation.toString()).doesNotContain("SWMTKN");
+    }
+
+    @Test
+    @Timeout(60)
+    void engineThatHangsDoesNotBlockTheRemovalOfANetwork() {
+        Semaphore response = new Semaphore(0);
+        StandaloneNetworks engine = (StandaloneNetworks) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {StandaloneNetworks.class}, (proxy, method, arguments) -> {
+                    response.acquire();
+                    return null;
+                });
+
+        new Networks(api, Optional.of(engine)).remove("x");
+
+        assertThat(requests).contains("RemoveNetwork");
     }
 }
