@@ -53,7 +53,7 @@ final class ConnectionDrain {
             return true;
         }
         // The rules of a driver that has not started yet are still in the kernel.
-        if (attachments.lacksNetworkDriver(record) || networks.mayRouteTo(task.getId())) {
+        if (attachments.networks().lacksNetworkDriver(record) || networks.mayRouteTo(task.getId())) {
             if (waited.compareTo(LOCAL_RULES_TIMEOUT) < 0) {
                 schedule(POLL_INTERVAL, retry);
                 return false;

@@ -89,7 +89,7 @@ final class TaskActions {
                     return new Outcome.Exited(exit.get());
                 }
                 verifyNetworks();
-                context.attachments().notifyConnected(record.content());
+                context.attachments().networks().notifyConnected(record.content());
                 container = Container.STARTED;
             }
             case WATCH -> {
@@ -101,7 +101,7 @@ final class TaskActions {
                         return new Outcome.Exited(
                                 new TaskExit(-1, "its container or process no longer exists on this node"));
                     }
-                    context.attachments().notifyConnected(record.content());
+                    context.attachments().networks().notifyConnected(record.content());
                 }
             }
             case STOP -> {
@@ -130,7 +130,7 @@ final class TaskActions {
      */
     private void verifyNetworks() throws InterruptedException {
         try {
-            context.attachments().verify(record.content());
+            context.attachments().networks().verify(record.content());
         } catch (SkepException e) {
             if (!e.code().equals(RuntimeDriver.UNAVAILABLE)) {
                 controllerHandle.controller().stop();

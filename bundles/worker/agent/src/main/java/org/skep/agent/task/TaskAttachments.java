@@ -6,12 +6,10 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import org.skep.agent.network.NetworkMapper;
 import org.skep.agent.state.TaskRecord;
 import org.skep.agent.support.DependencyUnavailableException;
 import org.skep.agent.support.DriverRegistry;
@@ -19,10 +17,7 @@ import org.skep.agent.support.InterruptibleWork;
 import org.skep.agent.volume.NodeVolumes;
 import org.skep.api.ErrorCodes;
 import org.skep.api.SkepException;
-import org.skep.api.network.HostNetworking;
-import org.skep.api.network.NetworkDriver;
 import org.skep.api.network.SwarmNetworks;
-import org.skep.api.runtime.NodeRuntime;
 import org.skep.api.runtime.RuntimeDriver;
 import org.skep.api.runtime.RuntimeVolume;
 import org.skep.api.text.FailureText;
@@ -30,7 +25,6 @@ import org.skep.api.util.KeyedLock;
 import org.skep.api.volume.VolumeDescription;
 import org.skep.api.volume.VolumeDriver;
 import org.skep.protocol.Mount;
-import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.Task;
 import org.skep.protocol.TaskState;
@@ -50,7 +44,7 @@ public final class TaskAttachments {
     private static final String DEFAULT_VOLUME_DRIVER = "local";
 
     /** Stands for the volume path or network name in the task's record while the driver call is in progress. */
-    private static final String PENDING = "";
+    static final String PENDING = "";
 
     /** Stands for the path of a volume that the engine mounts by name. */
     private static final String IN_ENGINE = "engine";
@@ -63,13 +57,11 @@ public final class TaskAttachments {
     private final DriverRegistry drivers;
     private final NodeVolumes volumes;
     private final VolumeOwnership volumeOwnership;
-    private final SwarmNetworks networks;
-    private final BooleanSupplier awaitingDrivers;
+    private final TaskNetworks networks;
 
-    /** Serializes driver calls for the same volume or network. */
+    /** Serializes driver calls for the same volume. */
     private final KeyedLock locks = new KeyedLock();
 
-    private final Map<String, Set<String>> taskIdsByNetwork = new ConcurrentHashMap<>();
     private final Map<String, Set<String>> taskIdsByVolume = new ConcurrentHashMap<>();
 
     /** @param awaitingDrivers whether the daemon has just started, so that more drivers may yet register */
@@ -77,8 +69,7 @@ public final class TaskAttachments {
         this.drivers = drivers;
         this.volumes = new NodeVolumes(drivers);
         this.volumeOwnership = new VolumeOwnership(drivers);
-        this.networks = networks;
-        this.awaitingDrivers = awaitingDrivers;
+        this.networks = new TaskNetworks(drivers, networks, awaitingDrivers);
     }
 
     /** Registers a task from a previous daemon run as a user of its volumes and networks. */
@@ -88,8 +79,7 @@ public final class TaskAttachments {
                 .filter(mount -> record.containsVolumePaths(mount.getTarget()))
                 .forEach(mount ->
                         users(taskIdsByVolume, volume(task, mount).name()).add(task.getId()));
-        record.getNetworkNamesMap().keySet().forEach(network -> users(taskIdsByNetwork, network)
-                .add(task.getId()));
+        networks.restore(record);
     }
 
     /**
@@ -101,8 +91,7 @@ public final class TaskAttachments {
     void attach(TaskRecord record) throws InterruptedException {
         Task task = record.task();
         for (Mount mount : volumeMounts(task)) {
-            try (KeyedLock.Handle lock =
-                    locks.lock("volume " + volume(task, mount).name())) {
+            try (KeyedLock.Handle lock = locks.lock(volume(task, mount).name())) {
                 checkData(task, mount);
                 if (attachFromEngine(record, mount)) {
                     continue;
@@ -120,34 +109,7 @@ public final class TaskAttachments {
                 record.update(builder -> builder.putVolumePaths(mount.getTarget(), path.toString()));
             }
         }
-        for (NetworkAttachment attachment : task.getNetworksList()) {
-            Network network = attachment.getNetwork();
-            if (network.getSpec().getIngress() && !canJoinIngress(network)) {
-                // Publish the task's ingress ports as host ports instead.
-                record.update(builder -> builder.setHostPorts(true));
-                continue;
-            }
-            NetworkDriver driver = networkDriver(network);
-            if (driver.spansSwarm() && !networks.now().networks().containsKey(network.getId())) {
-                throw new DependencyUnavailableException("this host has no address on network "
-                        + network.getSpec().getAnnotations().getName() + " yet");
-            }
-            try (KeyedLock.Handle lock = locks.lock("network " + network.getId())) {
-                users(taskIdsByNetwork, network.getId()).add(task.getId());
-                if (!record.content().containsNetworkNames(network.getId())) {
-                    record.update(builder -> builder.putNetworkNames(network.getId(), PENDING));
-                }
-                String name = DriverErrorMapper.call(
-                        "network driver " + driverName(network),
-                        "set up network " + network.getSpec().getAnnotations().getName(),
-                        () -> driver.ensure(NetworkMapper.toDescription(network)));
-                record.update(builder -> builder.putNetworkNames(network.getId(), name));
-                if (record.content().getNameServersCount() == 0) {
-                    List<String> servers = driver.nameServers(NetworkMapper.toDescription(network));
-                    record.update(builder -> builder.addAllNameServers(servers));
-                }
-            }
-        }
+        networks.attach(record);
     }
 
     private void checkData(Task task, Mount mount) throws InterruptedException {
@@ -190,71 +152,6 @@ public final class TaskAttachments {
                 options.getLabelsMap());
     }
 
-    /** Whether tasks on this host can have their own addresses on the ingress network. */
-    private boolean canJoinIngress(Network ingress) {
-        NodeRuntime runtime = drivers.runtime()
-                .orElseThrow(() -> new DependencyUnavailableException(drivers.missingRuntimeMessage()));
-        return runtime.driver().joinsNetworks()
-                && (awaitingDrivers.getAsBoolean()
-                        || drivers.hasSeenNetworkDriver(driverName(ingress))
-                                && findOverlayObstacle().isEmpty());
-    }
-
-    /** Returns the reason why tasks on this host cannot join overlay networks, if there is one. */
-    private Optional<String> findOverlayObstacle() {
-        return drivers.hostNetworkingProviders().stream()
-                .map(HostNetworking::obstacle)
-                .filter(reason -> !reason.isEmpty())
-                .findFirst();
-    }
-
-    /**
-     * Calls each network driver to verify that a newly started task is connected correctly.
-     *
-     * @throws SkepException if a driver reports a problem
-     */
-    void verify(WorkerTask record) throws InterruptedException {
-        List<NetworkDriver> networkDrivers = record.getTask().getNetworksList().stream()
-                .map(NetworkAttachment::getNetwork)
-                .filter(network -> hasNetwork(record, network.getId()))
-                .map(TaskAttachments::driverName)
-                .distinct()
-                .flatMap(name -> drivers.networkDriver(name).stream())
-                .toList();
-        for (NetworkDriver driver : networkDrivers) {
-            driver.verify(TaskDescriptionMapper.of(record));
-        }
-    }
-
-    /** Whether the task is attached to a network whose driver is not registered. Does not block. */
-    boolean lacksNetworkDriver(WorkerTask record) {
-        return record.getTask().getNetworksList().stream()
-                .map(NetworkAttachment::getNetwork)
-                .anyMatch(network -> hasNetwork(record, network.getId())
-                        && drivers.networkDriver(driverName(network)).isEmpty());
-    }
-
-    /** Notifies the network drivers that the task was started or adopted. A driver error does not affect the task. */
-    void notifyConnected(WorkerTask record) {
-        for (NetworkAttachment attachment : record.getTask().getNetworksList()) {
-            Network network = attachment.getNetwork();
-            if (hasNetwork(record, network.getId())) {
-                try {
-                    drivers.networkDriver(driverName(network))
-                            .ifPresent(driver -> driver.connected(
-                                    NetworkMapper.toDescription(network),
-                                    record.getTask().getId()));
-                } catch (RuntimeException | LinkageError e) {
-                    LOG.warn(
-                            "task {} is running, but the driver of network {} could not be notified: {}",
-                            record.getTask().getId(),
-                            network.getSpec().getAnnotations().getName(),
-                            e.toString());
-                }
-            }
-        }
-    }
-
     /**
      * Releases the volumes and networks whose drivers are available.
      *
@@ -268,8 +165,7 @@ public final class TaskAttachments {
                 var driver = drivers.volumeDriver(driverName(mount));
                 boolean inEngine = isInEngine(record.content(), mount);
                 if (inEngine || driver.isPresent()) {
-                    try (KeyedLock.Handle lock =
-                            locks.lock("volume " + volume(task, mount).name())) {
+                    try (KeyedLock.Handle lock = locks.lock(volume(task, mount).name())) {
                         if (!inEngine) {
                             release(() -> driver.get().unmount(volume(task, mount), task.getId()));
                         }
@@ -279,18 +175,7 @@ public final class TaskAttachments {
                 }
             }
         }
-        for (NetworkAttachment attachment : task.getNetworksList()) {
-            Network network = attachment.getNetwork();
-            var driver = drivers.networkDriver(driverName(network));
-            if (record.content().containsNetworkNames(network.getId()) && driver.isPresent()) {
-                try (KeyedLock.Handle lock = locks.lock("network " + network.getId())) {
-                    if (removeUser(taskIdsByNetwork, network.getId(), task)) {
-                        release(() -> driver.get().release(NetworkMapper.toDescription(network)));
-                    }
-                }
-                record.update(builder -> builder.removeNetworkNames(network.getId()));
-            }
-        }
+        networks.detach(record);
         return record.content().getVolumePathsCount() == 0 && record.content().getNetworkNamesCount() == 0;
     }
 
@@ -300,8 +185,7 @@ public final class TaskAttachments {
             if (mount.getSource().isEmpty()) {
                 var driver = drivers.volumeDriver(driverName(mount));
                 if (driver.isPresent()) {
-                    try (KeyedLock.Handle lock =
-                            locks.lock("volume " + volume(task, mount).name())) {
+                    try (KeyedLock.Handle lock = locks.lock(volume(task, mount).name())) {
                         release(() -> driver.get().remove(volume(task, mount)));
                     }
                 }
@@ -325,6 +209,10 @@ public final class TaskAttachments {
         });
     }
 
+    TaskNetworks networks() {
+        return networks;
+    }
+
     public NodeVolumes volumes() {
         return volumes;
     }
@@ -335,7 +223,7 @@ public final class TaskAttachments {
      * @param action receives the IDs of the tasks that use the volume
      */
     public <T> T withUsers(String volume, UsersAction<T> action) throws InterruptedException {
-        try (KeyedLock.Handle lock = locks.lock("volume " + volume)) {
+        try (KeyedLock.Handle lock = locks.lock(volume)) {
             return action.run(Set.copyOf(taskIdsByVolume.getOrDefault(volume, Set.of())));
         }
     }
@@ -372,7 +260,7 @@ public final class TaskAttachments {
         return volumeMounts(record.getTask()).stream().allMatch(mount -> isMounted(record, mount))
                 && record.getTask().getNetworksList().stream()
                         .map(NetworkAttachment::getNetwork)
-                        .allMatch(network -> hasNetwork(record, network.getId())
+                        .allMatch(network -> TaskNetworks.hasNetwork(record, network.getId())
                                 || record.getHostPorts() && network.getSpec().getIngress());
     }
 
@@ -380,29 +268,10 @@ public final class TaskAttachments {
         return !record.getVolumePathsOrDefault(mount.getTarget(), PENDING).equals(PENDING);
     }
 
-    static boolean hasNetwork(WorkerTask record, String networkId) {
-        return !record.getNetworkNamesOrDefault(networkId, PENDING).equals(PENDING);
-    }
-
     private VolumeDriver volumeDriver(Mount mount) {
         String name = driverName(mount);
         return drivers.volumeDriver(name)
                 .orElseThrow(() -> new DependencyUnavailableException("no volume driver " + name));
-    }
-
-    private NetworkDriver networkDriver(Network network) {
-        String missingDriverMessage = "no network driver " + driverName(network);
-        return drivers.networkDriver(driverName(network)).orElseThrow(() -> {
-            // If this host cannot use overlay networks, reject the task instead of waiting for the driver, because
-            // another host may be able to run the task.
-            Optional<String> reason = network.getSpansSwarm() && !awaitingDrivers.getAsBoolean()
-                    ? findOverlayObstacle()
-                    : Optional.empty();
-            return reason.isPresent()
-                    ? SkepException.resource(
-                            "NETWORK_DRIVER_MISSING", missingDriverMessage + ": " + reason.get(), "", null)
-                    : new DependencyUnavailableException(missingDriverMessage);
-        });
     }
 
     private static List<Mount> volumeMounts(Task task) {
@@ -414,11 +283,6 @@ public final class TaskAttachments {
     private static String driverName(Mount mount) {
         String name = mount.getVolumeOptions().getDriverConfig().getName();
         return name.isEmpty() ? DEFAULT_VOLUME_DRIVER : name;
-    }
-
-    private static String driverName(Network network) {
-        String name = network.getDriverState().getName();
-        return name.isEmpty() ? network.getSpec().getDriverConfig().getName() : name;
     }
 
     private static VolumeDescription volume(Task task, Mount mount) {
@@ -435,12 +299,12 @@ public final class TaskAttachments {
                 .replace("-", "");
     }
 
-    private static Set<String> users(Map<String, Set<String>> all, String resourceName) {
+    static Set<String> users(Map<String, Set<String>> all, String resourceName) {
         return all.computeIfAbsent(resourceName, name -> ConcurrentHashMap.newKeySet());
     }
 
     /** Removes a task from the users of a volume or network, and returns whether no users remain. */
-    private static boolean removeUser(Map<String, Set<String>> all, String resourceName, Task task) {
+    static boolean removeUser(Map<String, Set<String>> all, String resourceName, Task task) {
         return all.computeIfPresent(resourceName, (name, users) -> {
                     users.remove(task.getId());
                     return users.isEmpty() ? null : users;
@@ -452,7 +316,7 @@ public final class TaskAttachments {
      * Runs a driver call that releases a resource. Rethrows temporary errors and interrupts, so that the caller
      * retries. Permanent errors are only logged.
      */
-    private static void release(Runnable call) throws InterruptedException {
+    static void release(Runnable call) throws InterruptedException {
         try {
             call.run();
         } catch (RuntimeException | LinkageError e) {

@@ -229,7 +229,7 @@ final class TaskDescriptionMapper {
         List<NetworkConnection> connections = new ArrayList<>();
         for (NetworkAttachment attachment : record.getTask().getNetworksList()) {
             Network network = attachment.getNetwork();
-            if (TaskAttachments.hasNetwork(record, network.getId())) {
+            if (TaskNetworks.hasNetwork(record, network.getId())) {
                 connections.add(new NetworkConnection(
                         record.getNetworkNamesOrThrow(network.getId()),
                         network.getSpansSwarm() ? List.of() : aliases(attachment, record.getTask(), taskName),
