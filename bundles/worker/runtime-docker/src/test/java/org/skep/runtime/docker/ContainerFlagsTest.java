@@ -167,7 +167,8 @@ class ContainerFlagsTest {
         ResourceLimits limits = new ResourceLimits(0, 64 << 20, 0, 0, OptionalLong.of(-1), OptionalLong.empty());
         assertThat(new HostConfigMapper(TaskBuilder.shell("true").limits(limits).on(NODE))
                         .build()
-                        .getMemorySwap())
+                        .path("MemorySwap")
+                        .asLong())
                 .isEqualTo(-1);
     }
 

@@ -1,17 +1,12 @@
 package org.skep.runtime.docker.container;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.command.CreateContainerCmd;
-import com.github.dockerjava.api.model.ExposedPort;
-import com.github.dockerjava.api.model.InternetProtocol;
-import com.github.dockerjava.api.model.Ports;
-import com.github.dockerjava.core.DockerClientConfig;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.skep.api.SkepException;
@@ -27,7 +22,10 @@ import org.skep.api.runtime.TaskMount;
 import org.skep.runtime.docker.client.EngineGateway.Requirement;
 import org.skep.runtime.docker.image.SwarmImageTransfer;
 
-/** Converts a task to the engine's request to create a container. */
+/**
+ * Converts a task to the engine's request to create a container. The client library's model lacks several fields, and
+ * its serializer analyzes the model's classes again for each request.
+ */
 public final class ContainerCreateRequest {
 
     /** Engine 25.0. */
@@ -62,8 +60,9 @@ public final class ContainerCreateRequest {
      * @param networks the networks that the container joins at creation
      * @param log replaces the task's log settings
      */
-    JsonNode body(DockerClient client, List<NetworkConnection> networks, LogDriver log) {
-        ObjectNode body = DockerClientConfig.getDefaultObjectMapper().valueToTree(command(client));
+    JsonNode body(List<NetworkConnection> networks, LogDriver log) {
+        ObjectNode body = config();
+        body.set("HostConfig", new HostConfigMapper(task, mountMapper).build());
         if (!log.equals(LogDriver.DEFAULT)) {
             ObjectNode logConfig = ((ObjectNode) body.get("HostConfig")).putObject("LogConfig");
             ObjectNode options = logConfig.put("Type", log.name()).putObject("Config");
@@ -80,41 +79,32 @@ public final class ContainerCreateRequest {
         return body;
     }
 
-    private CreateContainerCmd command(DockerClient client) {
+    /** An empty text or a zero selects the default of the image. */
+    private ObjectNode config() {
         ContainerConfig container = task.container();
-        CreateContainerCmd command = client.createContainerCmd(SwarmImageTransfer.localName(container.image()))
-                .withLabels(labels())
-                .withEnv(container.env())
-                .withTty(container.tty())
-                .withStdinOpen(container.openStdin())
-                .withStdInOnce(waitsForAttach())
-                .withHostConfig(new HostConfigMapper(task, mountMapper).build());
+        ObjectNode config = JsonNodeFactory.instance
+                .objectNode()
+                .put("Image", SwarmImageTransfer.localName(container.image()))
+                .put("Tty", container.tty())
+                .put("OpenStdin", container.openStdin())
+                .put("StdinOnce", waitsForAttach())
+                .put("Hostname", container.hostname())
+                .put("WorkingDir", container.workdir())
+                .put("User", container.user())
+                .put("StopSignal", container.stopSignal());
+        labels().forEach(config.putObject("Labels")::put);
+        HostConfigMapper.putList(config, "Env", container.env());
+        HostConfigMapper.putList(config, "Cmd", container.args());
         if (!container.command().isEmpty()) {
             // The task's command becomes the container's entrypoint. program() turns a command that is one empty string
             // into an empty list, because with an empty string the engine would also drop the image's CMD.
-            command.withEntrypoint(container.program());
+            container.program().forEach(config.putArray("Entrypoint")::add);
         }
-        if (!container.args().isEmpty()) {
-            command.withCmd(container.args());
+        container.healthCheck().ifPresent(check -> writeHealthCheck(config.putObject("Healthcheck"), check));
+        for (PublishedPort port : task.ports()) {
+            config.withObjectProperty("ExposedPorts").putObject(portKey(port));
         }
-        if (!container.hostname().isEmpty()) {
-            command.withHostName(container.hostname());
-        }
-        if (!container.workdir().isEmpty()) {
-            command.withWorkingDir(container.workdir());
-        }
-        if (!container.user().isEmpty()) {
-            command.withUser(container.user());
-        }
-        if (!container.stopSignal().isEmpty()) {
-            command.withStopSignal(container.stopSignal());
-        }
-        container.healthCheck().ifPresent(check -> command.withHealthcheck(toEngineHealthCheck(check)));
-        if (!task.ports().isEmpty()) {
-            command.withExposedPorts(
-                    task.ports().stream().map(ContainerCreateRequest::exposed).toList());
-        }
-        return command;
+        return config;
     }
 
     /** The task's networks, except predefined networks such as {@code host}, which take no endpoint settings. */
@@ -150,33 +140,16 @@ public final class ContainerCreateRequest {
         return labels;
     }
 
-    private static com.github.dockerjava.api.model.HealthCheck toEngineHealthCheck(HealthCheck check) {
-        return new com.github.dockerjava.api.model.HealthCheck()
-                .withTest(check.test().isEmpty() ? null : check.test())
-                .withInterval(nanosOrNull(check.interval()))
-                .withTimeout(nanosOrNull(check.timeout()))
-                .withRetries(check.retries() == 0 ? null : check.retries())
-                .withStartPeriod(nanosOrNull(check.startPeriod()))
-                .withStartInterval(nanosOrNull(check.startInterval()));
+    private static void writeHealthCheck(ObjectNode json, HealthCheck check) {
+        HostConfigMapper.putList(json, "Test", check.test());
+        json.put("Interval", check.interval().toNanos())
+                .put("Timeout", check.timeout().toNanos())
+                .put("Retries", check.retries())
+                .put("StartPeriod", check.startPeriod().toNanos())
+                .put("StartInterval", check.startInterval().toNanos());
     }
 
-    private static Long nanosOrNull(Duration duration) {
-        return duration.isZero() ? null : duration.toNanos();
-    }
-
-    static ExposedPort exposed(PublishedPort port) {
-        return new ExposedPort(
-                port.target(),
-                switch (port.protocol()) {
-                    case TCP -> InternetProtocol.TCP;
-                    case UDP -> InternetProtocol.UDP;
-                    case SCTP -> InternetProtocol.SCTP;
-                });
-    }
-
-    static Ports.Binding binding(PublishedPort port) {
-        return new Ports.Binding(
-                port.address().isEmpty() ? null : port.address(),
-                port.published() == 0 ? null : Integer.toString(port.published()));
+    static String portKey(PublishedPort port) {
+        return port.target() + "/" + port.protocol().name().toLowerCase(Locale.ROOT);
     }
 }

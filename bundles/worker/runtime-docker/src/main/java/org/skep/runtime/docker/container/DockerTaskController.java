@@ -254,8 +254,8 @@ public final class DockerTaskController implements TaskController {
                         network -> allAtOnce || network.equals(task.networks().get(0))));
         String path = "/containers/create?name=" + URLEncoder.encode(task.name(), StandardCharsets.UTF_8);
         LogDriver log = logLimiter.apply(task);
-        JsonNode created = engine.call(
-                client -> engine.raw().post(path, request.body(client, networksByJoinAtCreation.get(true), log)));
+        JsonNode created =
+                engine.call(client -> engine.raw().post(path, request.body(networksByJoinAtCreation.get(true), log)));
         String id = created.path("Id").asText();
         checkWarnings(id, created.path("Warnings"));
         connect(id, networksByJoinAtCreation.get(false));

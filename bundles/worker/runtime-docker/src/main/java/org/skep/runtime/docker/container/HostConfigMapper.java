@@ -1,19 +1,13 @@
 package org.skep.runtime.docker.container;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.model.Capability;
-import com.github.dockerjava.api.model.Device;
-import com.github.dockerjava.api.model.DeviceRequest;
-import com.github.dockerjava.api.model.HostConfig;
-import com.github.dockerjava.api.model.Isolation;
-import com.github.dockerjava.api.model.Ports;
-import com.github.dockerjava.api.model.Ulimit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.skep.api.SkepException;
 import org.skep.api.runtime.ContainerConfig;
@@ -21,6 +15,7 @@ import org.skep.api.runtime.HostAccess;
 import org.skep.api.runtime.HostAccess.Namespace;
 import org.skep.api.runtime.KernelSettings;
 import org.skep.api.runtime.NameResolution;
+import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.ResourceLimits;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.api.runtime.TaskFile;
@@ -46,136 +41,113 @@ public record HostConfigMapper(TaskDescription task, UnaryOperator<TaskMount> mo
     }
 
     /** @throws SkepException if the engine does not support a setting of the task */
-    public HostConfig build() {
+    public ObjectNode build() {
         ContainerConfig container = task.container();
-        List<MountMapper> mounts = Stream.concat(
-                        container.mounts().stream().map(this.mounts),
+        ObjectNode config = JsonNodeFactory.instance.objectNode().put("ReadonlyRootfs", container.readOnly());
+        Stream.concat(
+                        container.mounts().stream().map(mounts),
                         container.files().stream().map(TaskFile::mount))
-                .map(MountMapper::new)
-                .toList();
-        HostConfig config = new FullHostConfig(container)
-                .withBinds(mounts.stream()
-                        .flatMap(mount -> mount.legacyBind().stream())
-                        .toList())
-                .withTmpFs(mounts.stream()
-                        .filter(mount -> mount.legacyTmpfs().isPresent())
-                        .collect(Collectors.toMap(mount -> mount.mount().target(), mount -> mount.legacyTmpfs()
-                                .orElseThrow())))
-                .withMounts(mounts.stream()
-                        .filter(mount -> mount.legacyBind().isEmpty()
-                                && mount.legacyTmpfs().isEmpty())
-                        .map(MountMapper::build)
-                        .toList())
-                .withReadonlyRootfs(container.readOnly())
-                .withCapAdd(capabilities(container.capabilityAdd()))
-                .withCapDrop(capabilities(container.capabilityDrop()))
-                .withGroupAdd(container.groups());
-        container.init().ifPresent(config::withInit);
+                .forEach(mount -> new MountMapper(mount).addTo(config));
+        putList(config, "CapAdd", capabilities(container.capabilityAdd()));
+        putList(config, "CapDrop", capabilities(container.capabilityDrop()));
+        putList(config, "GroupAdd", container.groups());
+        container.init().ifPresent(init -> config.put("Init", init));
         addLimits(config);
         addKernelSettings(config);
         addHostAccess(config);
-        addNameResolution(config);
-        if (!task.networks().isEmpty()) {
-            config.withNetworkMode(task.networks().get(0).runtimeName());
-        }
-        if (!task.ports().isEmpty()) {
-            Ports bindings = new Ports();
-            task.ports()
-                    .forEach(port ->
-                            bindings.bind(ContainerCreateRequest.exposed(port), ContainerCreateRequest.binding(port)));
-            config.withPortBindings(bindings);
-        }
+        addNetworking(config);
         return config;
     }
 
-    private void addLimits(HostConfig config) {
+    private void addLimits(ObjectNode config) {
         ResourceLimits limits = task.limits();
         // Reservations are not passed to the engine, because they apply only to scheduling. The engine's
         // MemoryReservation is a soft limit, which has a different meaning.
         if (limits.limitNanoCpus() > 0) {
-            config.withNanoCPUs(limits.limitNanoCpus());
+            config.put("NanoCpus", limits.limitNanoCpus());
         }
         if (limits.limitMemoryBytes() > 0) {
-            config.withMemory(limits.limitMemoryBytes());
+            config.put("Memory", limits.limitMemoryBytes());
         }
         // The engine's MemorySwap is the total of memory and swap, or -1 for unlimited swap.
-        limits.swapBytes().ifPresent(swap -> config.withMemorySwap(swap < 0 ? -1 : limits.limitMemoryBytes() + swap));
-        limits.swappiness().ifPresent(config::withMemorySwappiness);
+        limits.swapBytes()
+                .ifPresent(swap -> config.put("MemorySwap", swap < 0 ? -1 : limits.limitMemoryBytes() + swap));
+        limits.swappiness().ifPresent(swappiness -> config.put("MemorySwappiness", swappiness));
     }
 
-    private void addKernelSettings(HostConfig config) {
+    private void addKernelSettings(ObjectNode config) {
         KernelSettings kernel = task.container().kernel();
-        if (!kernel.sysctls().isEmpty()) {
-            config.withSysctls(kernel.sysctls());
-        }
-        if (!kernel.ulimits().isEmpty()) {
-            config.withUlimits(kernel.ulimits().stream()
-                    .map(limit -> new Ulimit(limit.name(), limit.soft(), limit.hard()))
-                    .toList());
+        kernel.sysctls()
+                .forEach((name, value) -> config.withObjectProperty("Sysctls").put(name, value));
+        for (var limit : kernel.ulimits()) {
+            config.withArrayProperty("Ulimits")
+                    .addObject()
+                    .put("Name", limit.name())
+                    .put("Soft", limit.soft())
+                    .put("Hard", limit.hard());
         }
         if (kernel.pidsLimit() > 0) {
-            config.withPidsLimit(kernel.pidsLimit());
+            config.put("PidsLimit", kernel.pidsLimit());
         }
-        if (kernel.oomScoreAdj() != 0) {
-            config.withOomScoreAdj(kernel.oomScoreAdj());
-        }
-        if (!kernel.securityOptions().isEmpty()) {
-            config.withSecurityOpts(kernel.securityOptions());
-        }
-        if (!kernel.isolation().isEmpty()) {
-            config.withIsolation(Isolation.valueOf(kernel.isolation().toUpperCase(Locale.ROOT)));
-        }
+        config.put("OomScoreAdj", kernel.oomScoreAdj());
+        config.put("Isolation", kernel.isolation().toLowerCase(Locale.ROOT));
+        putList(config, "SecurityOpt", kernel.securityOptions());
     }
 
-    private void addHostAccess(HostConfig config) {
+    private void addHostAccess(ObjectNode config) {
         HostAccess access = task.container().host();
-        config.withPrivileged(access.privileged());
-        if (!access.devices().isEmpty()) {
-            config.withDevices(access.devices().stream()
-                    .map(device -> new Device(device.permissions(), device.target(), device.source()))
-                    .toList());
+        config.put("Privileged", access.privileged());
+        access.namespaces().forEach(namespace -> config.put(NAMESPACE_FIELDS.get(namespace), "host"));
+        for (var device : access.devices()) {
+            config.withArrayProperty("Devices")
+                    .addObject()
+                    .put("PathOnHost", device.source())
+                    .put("PathInContainer", device.target())
+                    .put("CgroupPermissions", device.permissions());
         }
-        if (!access.deviceRules().isEmpty()) {
-            config.withDeviceCgroupRules(access.deviceRules());
-        }
-        if (!access.requests().isEmpty()) {
-            config.withDeviceRequests(access.requests().stream()
-                    .map(HostConfigMapper::toDeviceRequest)
-                    .toList());
+        putList(config, "DeviceCgroupRules", access.deviceRules());
+        for (HostAccess.DeviceRequest request : access.requests()) {
+            config.withArrayProperty("DeviceRequests")
+                    .addObject()
+                    .put("Driver", request.driver())
+                    .put("Count", request.count())
+                    .putPOJO("DeviceIDs", request.ids())
+                    .putPOJO("Capabilities", List.of(request.capabilities()))
+                    .putPOJO("Options", request.options());
         }
     }
 
-    private static DeviceRequest toDeviceRequest(HostAccess.DeviceRequest request) {
-        return new DeviceRequest()
-                .withDriver(request.driver())
-                .withCount(request.count())
-                .withDeviceIds(request.ids())
-                .withCapabilities(List.of(request.capabilities()))
-                .withOptions(request.options());
-    }
-
-    private void addNameResolution(HostConfig config) {
+    private void addNetworking(ObjectNode config) {
         NameResolution names = task.container().names();
-        if (!names.hosts().isEmpty()) {
-            config.withExtraHosts(names.hosts().toArray(String[]::new));
+        putList(config, "ExtraHosts", names.hosts());
+        putList(config, "Dns", names.servers());
+        putList(config, "DnsSearch", names.searchDomains());
+        putList(config, "DnsOptions", names.options());
+        if (!task.networks().isEmpty()) {
+            config.put("NetworkMode", task.networks().get(0).runtimeName());
         }
-        if (!names.servers().isEmpty()) {
-            config.withDns(names.servers());
-        }
-        if (!names.searchDomains().isEmpty()) {
-            config.withDnsSearch(names.searchDomains());
-        }
-        if (!names.options().isEmpty()) {
-            config.withDnsOptions(names.options());
+        for (PublishedPort port : task.ports()) {
+            config.withObjectProperty("PortBindings")
+                    .withArrayProperty(ContainerCreateRequest.portKey(port))
+                    .addObject()
+                    .put("HostIp", port.address())
+                    .put("HostPort", port.published() == 0 ? "" : Integer.toString(port.published()));
         }
     }
 
-    private static Capability[] capabilities(List<String> names) {
-        List<Capability> capabilities = new ArrayList<>();
+    /** Omits an empty list, so that the default of the engine or the image applies. */
+    static void putList(ObjectNode parent, String field, List<String> values) {
+        for (String value : values) {
+            parent.withArrayProperty(field).add(value);
+        }
+    }
+
+    private static List<String> capabilities(List<String> names) {
+        List<String> capabilities = new ArrayList<>();
         for (String name : names) {
             String bare = name.toUpperCase(Locale.ROOT).replaceFirst("^CAP_", "");
             try {
-                capabilities.add(Capability.valueOf(bare));
+                capabilities.add(Capability.valueOf(bare).name());
             } catch (IllegalArgumentException e) {
                 throw SkepException.user(
                         "CAPABILITY_UNKNOWN",
@@ -183,25 +155,6 @@ public record HostConfigMapper(TaskDescription task, UnaryOperator<TaskMount> mo
                         "for instance NET_ADMIN, or ALL");
             }
         }
-        return capabilities.toArray(Capability[]::new);
-    }
-
-    /** Adds the namespaces that the client library does not support. */
-    private static final class FullHostConfig extends HostConfig {
-
-        private final transient Map<String, Object> extraFields;
-
-        FullHostConfig(ContainerConfig container) {
-            extraFields = new HashMap<>();
-            container
-                    .host()
-                    .namespaces()
-                    .forEach(namespace -> extraFields.put(NAMESPACE_FIELDS.get(namespace), "host"));
-        }
-
-        @Override
-        public Map<String, Object> getRawValues() {
-            return extraFields;
-        }
+        return capabilities;
     }
 }

@@ -1,20 +1,9 @@
 package org.skep.runtime.docker.container;
 
-import com.github.dockerjava.api.model.AccessMode;
-import com.github.dockerjava.api.model.Bind;
-import com.github.dockerjava.api.model.BindOptions;
-import com.github.dockerjava.api.model.BindPropagation;
-import com.github.dockerjava.api.model.Driver;
-import com.github.dockerjava.api.model.Mount;
-import com.github.dockerjava.api.model.MountType;
-import com.github.dockerjava.api.model.PropagationMode;
-import com.github.dockerjava.api.model.SELContext;
-import com.github.dockerjava.api.model.TmpfsOptions;
-import com.github.dockerjava.api.model.Volume;
-import com.github.dockerjava.api.model.VolumeOptions;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.skep.api.runtime.RuntimeVolume;
@@ -56,20 +45,13 @@ record MountMapper(TaskMount mount) {
      * Expresses a bind mount with {@code bind-create-src} in the {@code Binds} syntax, which every engine supports.
      * Empty for any other mount, and if the mount has options that this syntax cannot express.
      */
-    Optional<Bind> legacyBind() {
+    private Optional<String> legacyBind() {
         boolean fitsBindsSyntax = mount.binding().recursion() == TaskMount.Recursion.ENABLED
                 && mount.binding().consistency().isEmpty()
                 && !(mount.source() + mount.target()).contains(":");
         return mount.type() == TaskMount.Type.BIND && mount.binding().createSource() && fitsBindsSyntax
-                ? Optional.of(new Bind(
-                        mount.source(),
-                        new Volume(mount.target()),
-                        mount.readOnly() ? AccessMode.ro : AccessMode.rw,
-                        SELContext.none,
-                        null,
-                        hasCustomPropagation()
-                                ? PropagationMode.valueOf(mount.propagation().name())
-                                : PropagationMode.DEFAULT))
+                ? Optional.of(mount.source() + ":" + mount.target() + (mount.readOnly() ? ":ro" : ":rw")
+                        + (hasCustomPropagation() ? "," + propagation() : ""))
                 : Optional.empty();
     }
 
@@ -77,7 +59,7 @@ record MountMapper(TaskMount mount) {
      * Returns a tmpfs mount in the {@code Tmpfs} syntax, if the mount has options that require that syntax, such as
      * {@code exec}.
      */
-    Optional<String> legacyTmpfs() {
+    private Optional<String> legacyTmpfs() {
         if (mount.tmpfsOptions().isEmpty()) {
             return Optional.empty();
         }
@@ -94,116 +76,67 @@ record MountMapper(TaskMount mount) {
         return mount.propagation() != TaskMount.Propagation.RPRIVATE;
     }
 
-    Mount build() {
-        Mount result = new FullMount(mount.binding().consistency())
-                .withTarget(mount.target())
-                .withReadOnly(mount.readOnly());
+    private String propagation() {
+        return mount.propagation().name().toLowerCase(Locale.ROOT);
+    }
+
+    void addTo(ObjectNode hostConfig) {
+        Optional<String> bind = legacyBind();
+        Optional<String> tmpfs = legacyTmpfs();
+        if (bind.isPresent()) {
+            hostConfig.withArrayProperty("Binds").add(bind.get());
+        } else if (tmpfs.isPresent()) {
+            hostConfig.withObjectProperty("Tmpfs").put(mount.target(), tmpfs.get());
+        } else {
+            write(hostConfig.withArrayProperty("Mounts").addObject());
+        }
+    }
+
+    private void write(ObjectNode json) {
+        json.put("Target", mount.target())
+                .put("ReadOnly", mount.readOnly())
+                .put("Consistency", mount.binding().consistency());
         if (mount.type() == TaskMount.Type.TMPFS) {
-            return result.withType(MountType.TMPFS)
-                    .withTmpfsOptions(new TmpfsOptions()
-                            .withSizeBytes(mount.tmpfsSizeBytes() == 0 ? null : mount.tmpfsSizeBytes())
-                            .withMode(mount.tmpfsMode() == 0 ? null : mount.tmpfsMode()));
-        }
-        if (mount.volume().isPresent()) {
+            json.put("Type", "tmpfs")
+                    .putObject("TmpfsOptions")
+                    .put("SizeBytes", mount.tmpfsSizeBytes())
+                    .put("Mode", mount.tmpfsMode());
+        } else if (mount.volume().isPresent()) {
             RuntimeVolume volume = mount.volume().get();
-            return result.withType(MountType.VOLUME).withSource(volume.name()).withVolumeOptions(volumeOptions(volume));
-        }
-        // Engines reject read-only anonymous volumes, so a read-only volume is not populated from the image.
-        if (mount.populate() && !mount.readOnly()) {
+            json.put("Type", "volume").put("Source", volume.name());
+            writeVolumeOptions(json.putObject("VolumeOptions"), volume);
+        } else if (mount.populate() && !mount.readOnly()) {
             // To populate the source directory, mount an anonymous volume that is bound to it. The engine fills an
             // empty volume from the image. Removing the container removes the volume, but not the directory.
-            return result.withType(MountType.VOLUME)
-                    .withVolumeOptions(new VolumeOptions()
-                            .withNoCopy(false)
-                            .withDriverConfig(new Driver()
-                                    .withName("local")
-                                    .withOptions(Map.of("type", "none", "o", "bind", "device", mount.source()))));
+            // Engines reject read-only anonymous volumes, so a read-only volume is not populated.
+            json.put("Type", "volume")
+                    .putObject("VolumeOptions")
+                    .putObject("DriverConfig")
+                    .put("Name", "local")
+                    .putPOJO("Options", Map.of("type", "none", "o", "bind", "device", mount.source()));
+        } else {
+            json.put("Type", "bind").put("Source", mount.source());
+            writeBindOptions(json.putObject("BindOptions"));
         }
-        return result.withType(MountType.BIND).withSource(mount.source()).withBindOptions(options());
     }
 
-    private VolumeOptions volumeOptions(RuntimeVolume volume) {
-        VolumeOptions options = new FullVolumeOptions(mount.source())
-                .withNoCopy(!mount.populate())
-                .withLabels(EngineVolumes.labels(volume));
+    private void writeVolumeOptions(ObjectNode options, RuntimeVolume volume) {
+        options.put("NoCopy", !mount.populate())
+                .put("Subpath", mount.source())
+                .putPOJO("Labels", EngineVolumes.labels(volume));
         // Without a driver, the engine uses an existing volume of any driver.
-        return volume.driver().equals(EngineVolumes.LOCAL_DRIVER)
-                        && volume.options().isEmpty()
-                ? options
-                : options.withDriverConfig(
-                        new Driver().withName(volume.driver()).withOptions(volume.options()));
-    }
-
-    private BindOptions options() {
-        Map<String, Object> extraFields = new HashMap<>();
-        if (mount.binding().createSource()) {
-            extraFields.put("CreateMountpoint", true);
-        }
-        switch (mount.binding().recursion()) {
-            case ENABLED -> {
-                // Every engine mounts recursively by default.
-            }
-            case DISABLED -> extraFields.put("NonRecursive", true);
-            case WRITABLE -> extraFields.put("ReadOnlyNonRecursive", true);
-            case READONLY -> extraFields.put("ReadOnlyForceRecursive", true);
-        }
-        BindOptions options = new FullBindOptions(extraFields);
-        return hasCustomPropagation()
-                ? options.withPropagation(BindPropagation.valueOf(propagationConstantName()))
-                : options;
-    }
-
-    private String propagationConstantName() {
-        return switch (mount.propagation()) {
-            case RPRIVATE -> "R_PRIVATE";
-            case PRIVATE -> "PRIVATE";
-            case RSHARED -> "R_SHARED";
-            case SHARED -> "SHARED";
-            case RSLAVE -> "R_SLAVE";
-            case SLAVE -> "SLAVE";
-        };
-    }
-
-    // These subclasses add fields that the client library lacks.
-
-    private static final class FullMount extends Mount {
-
-        private final transient Map<String, Object> extraFields;
-
-        FullMount(String consistency) {
-            extraFields = consistency.isEmpty() ? Map.of() : Map.of("Consistency", consistency);
-        }
-
-        @Override
-        public Map<String, Object> getRawValues() {
-            return extraFields;
+        if (!volume.driver().equals(EngineVolumes.LOCAL_DRIVER)
+                || !volume.options().isEmpty()) {
+            options.putObject("DriverConfig").put("Name", volume.driver()).putPOJO("Options", volume.options());
         }
     }
 
-    private static final class FullVolumeOptions extends VolumeOptions {
-        private final transient Map<String, Object> extraFields;
-
-        FullVolumeOptions(String subpath) {
-            extraFields = subpath.isEmpty() ? Map.of() : Map.of("Subpath", subpath);
-        }
-
-        @Override
-        public Map<String, Object> getRawValues() {
-            return extraFields;
-        }
-    }
-
-    private static final class FullBindOptions extends BindOptions {
-
-        private final transient Map<String, Object> extraFields;
-
-        FullBindOptions(Map<String, Object> extraFields) {
-            this.extraFields = extraFields;
-        }
-
-        @Override
-        public Map<String, Object> getRawValues() {
-            return extraFields;
-        }
+    private void writeBindOptions(ObjectNode options) {
+        TaskMount.Recursion recursion = mount.binding().recursion();
+        options.put("CreateMountpoint", mount.binding().createSource())
+                .put("NonRecursive", recursion == TaskMount.Recursion.DISABLED)
+                .put("ReadOnlyNonRecursive", recursion == TaskMount.Recursion.WRITABLE)
+                .put("ReadOnlyForceRecursive", recursion == TaskMount.Recursion.READONLY)
+                .put("Propagation", hasCustomPropagation() ? propagation() : "");
     }
 }
