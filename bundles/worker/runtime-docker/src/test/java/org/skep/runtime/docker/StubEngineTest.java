@@ -604,4 +604,23 @@ class StubEngineTest {
                 threads,
                 threads);
     }
+
+    @Test
+    void startOfATaskTakesFourRequests() throws Exception {
+        TaskDescription description =
+                TaskBuilder.of(ContainerConfig.of("app:1")).on("n1");
+        answers.countDown();
+        answer(200, container("running", description));
+        TaskController task = withoutEvents(description);
+
+        task.prepare();
+        task.start();
+
+        assertThat(requests)
+                .containsExactly(
+                        "/v1.45/images/app:1/json",
+                        "/v1.45/containers/create",
+                        "/v1.45/containers/c1/start",
+                        "/v1.45/containers/c1/json");
+    }
 }

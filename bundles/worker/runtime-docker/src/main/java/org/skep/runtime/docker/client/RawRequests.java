@@ -4,15 +4,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** Sends JSON requests that the client library has no model for. Errors use the library's exceptions. */
+/** Sends JSON requests without the models of the client library. Errors use the library's exceptions. */
 public record RawRequests(EngineGateway engine) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     public JsonNode get(String path, Map<String, String> headers) {
         return send("GET", path, headers, "");
+    }
+
+    /** Avoids the library's models, whose first use delays a node's first tasks. */
+    public JsonNode inspect(String collection, String name) {
+        return get(
+                "/" + collection + "/"
+                        + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("%2F", "/") + "/json",
+                Map.of());
     }
 
     public JsonNode post(String path, JsonNode body) {

@@ -346,8 +346,8 @@ public final class ContainerLifecycle {
             return Optional.empty();
         }
         try {
-            return Optional.of(new ContainerSnapshot(
-                    engine.call(client -> client.inspectContainerCmd(id).exec())));
+            return Optional.of(
+                    new ContainerSnapshot(engine.call(client -> engine.raw().inspect("containers", id))));
         } catch (NotFoundException e) {
             return Optional.empty();
         }

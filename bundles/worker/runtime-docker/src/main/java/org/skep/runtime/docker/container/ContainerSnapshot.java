@@ -1,41 +1,33 @@
 package org.skep.runtime.docker.container;
 
-import com.github.dockerjava.api.command.HealthState;
-import com.github.dockerjava.api.command.HealthStateLog;
-import com.github.dockerjava.api.command.InspectContainerResponse;
-import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
-import com.github.dockerjava.api.model.ExposedPort;
-import com.github.dockerjava.api.model.Ports;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.skep.api.network.PredefinedNetworks;
 import org.skep.api.runtime.PublishedPort;
 import org.skep.api.runtime.TaskDescription;
 import org.skep.runtime.docker.client.EngineErrors;
 
 /** The result of inspecting a container. */
-record ContainerSnapshot(InspectContainerResponse inspected) {
+record ContainerSnapshot(JsonNode inspected) {
 
     private static final int SIGKILL_EXIT_CODE = 137;
 
-    /** The host IPs that mean all addresses. "null" is the string form of a missing host IP. */
-    private static final Set<String> WILDCARD_ADDRESSES = Set.of("null", "", "0.0.0.0", "::");
+    /** The host IPs that mean all addresses. */
+    private static final Set<String> WILDCARD_ADDRESSES = Set.of("", "0.0.0.0", "::");
 
     String id() {
-        return inspected.getId();
+        return inspected.path("Id").asText();
     }
 
     String name() {
-        return inspected.getName().replaceFirst("^/", "");
+        return inspected.path("Name").asText().replaceFirst("^/", "");
     }
 
     /** Whether the container was created for the task, or is reused by it. */
@@ -55,51 +47,50 @@ record ContainerSnapshot(InspectContainerResponse inspected) {
     }
 
     private String label(String name) {
-        Map<String, String> labels = inspected.getConfig().getLabels();
-        return labels == null ? "" : labels.getOrDefault(name, "");
+        return inspected.at("/Config/Labels").path(name).asText();
     }
 
     /** The container's networks, without the predefined ones. */
     List<String> networks() {
-        return inspected.getNetworkSettings().getNetworks().keySet().stream()
+        return inspected.at("/NetworkSettings/Networks").properties().stream()
+                .map(Map.Entry::getKey)
                 .filter(network -> !PredefinedNetworks.NAMES.contains(network))
                 .toList();
     }
 
     boolean hasMounted(String source) {
-        return inspected.getMounts() != null
-                && inspected.getMounts().stream().anyMatch(mount -> source.equals(mount.getSource()));
+        return inspected.path("Mounts").findValuesAsText("Source").contains(source);
     }
 
     /** Whether the container was created but never started. Such a container may be only partly configured. */
     boolean neverRan() {
-        return "created".equals(state().getStatus());
+        return "created".equals(state().path("Status").asText(""));
     }
 
     boolean hasEnded() {
-        String status = state().getStatus();
+        String status = state().path("Status").asText("");
         return "exited".equals(status) || "dead".equals(status) || "removing".equals(status);
     }
 
     /** The host PID of the main process, or 0 if there is none. */
     long pid() {
-        return hasEnded() ? 0 : state().getPidLong();
+        return hasEnded() ? 0 : state().path("Pid").asLong();
     }
 
     int exitCode() {
-        return Math.toIntExact(state().getExitCodeLong());
+        return state().path("ExitCode").asInt();
     }
 
     /** The time of the last start, or {@link Instant#MIN} if the engine does not report it. */
     Instant startedAt() {
-        String time = state().getStartedAt();
-        return time == null || time.isEmpty() ? Instant.MIN : Instant.parse(time);
+        String time = state().path("StartedAt").asText("");
+        return time.isEmpty() ? Instant.MIN : Instant.parse(time);
     }
 
     /** The time of the exit, or the current time if the engine does not report it. */
     Instant endedAt() {
-        String time = state().getFinishedAt();
-        return time == null || time.isEmpty() ? Instant.now() : Instant.parse(time);
+        String time = state().path("FinishedAt").asText("");
+        return time.isEmpty() ? Instant.now() : Instant.parse(time);
     }
 
     /** Whether the container exited with SIGKILL, as it does in an OOM kill. */
@@ -110,64 +101,59 @@ record ContainerSnapshot(InspectContainerResponse inspected) {
     /** The cause of the exit beyond its exit code, or empty. */
     String failureReason(long memoryLimit) {
         // A task may survive the OOM kill of a child process.
-        if (Boolean.TRUE.equals(state().getOOMKilled()) && exitCode() != 0) {
+        if (state().path("OOMKilled").asBoolean() && exitCode() != 0) {
             return memoryLimit == 0 ? "out of memory" : "out of memory: its limit is " + memoryLimit + " bytes";
         }
-        String error = state().getError();
-        return error == null ? "" : EngineErrors.toLine(error);
+        return EngineErrors.toLine(state().path("Error").asText(""));
     }
 
     /** The engine's health status, or empty for a container without a health check. */
     String health() {
-        HealthState health = state().getHealth();
-        return health == null ? "" : Objects.requireNonNullElse(health.getStatus(), "");
+        return state().at("/Health/Status").asText("");
     }
 
     String lastHealthCheckOutput() {
-        List<HealthStateLog> checks = state().getHealth().getLog();
-        if (checks == null || checks.isEmpty()) {
+        JsonNode checks = state().at("/Health/Log");
+        if (checks.isEmpty()) {
             return "no check succeeded";
         }
-        HealthStateLog last = checks.get(checks.size() - 1);
-        String output = last.getOutput() == null ? "" : EngineErrors.toLine(last.getOutput());
-        return output.isEmpty() ? "its check ended with " + last.getExitCodeLong() : output;
+        JsonNode last = checks.get(checks.size() - 1);
+        String output = EngineErrors.toLine(last.path("Output").asText(""));
+        return output.isEmpty()
+                ? "its check ended with " + last.path("ExitCode").asInt()
+                : output;
     }
 
     /** The published ports of a running container. */
     List<PublishedPort> ports() {
-        if (hasEnded()
-                || inspected.getNetworkSettings() == null
-                || inspected.getNetworkSettings().getPorts() == null) {
+        if (hasEnded()) {
             return List.of();
         }
-        return inspected.getNetworkSettings().getPorts().getBindings().entrySet().stream()
-                .filter(port -> port.getValue() != null)
+        return inspected.at("/NetworkSettings/Ports").properties().stream()
                 .flatMap(port -> published(port.getKey(), port.getValue()).stream())
                 .sorted(Comparator.comparingInt(PublishedPort::target).thenComparing(PublishedPort::protocol))
                 .toList();
     }
 
     /** Returns one port per host address. The engine's separate IPv4 and IPv6 wildcard bindings count as one. */
-    private static Collection<PublishedPort> published(ExposedPort port, Ports.Binding... bindings) {
-        return Arrays.stream(bindings)
-                .map(binding -> published(port, binding))
-                .collect(Collectors.toMap(
-                        PublishedPort::address, Function.identity(), (first, next) -> first, TreeMap::new))
-                .values();
+    private static Collection<PublishedPort> published(String port, JsonNode bindings) {
+        String[] numberAndProtocol = port.toUpperCase(Locale.ROOT).split("/", 2);
+        Map<String, PublishedPort> byAddress = new TreeMap<>();
+        for (JsonNode binding : bindings) {
+            String ip = binding.path("HostIp").asText("");
+            String address = WILDCARD_ADDRESSES.contains(ip) ? "" : ip;
+            byAddress.putIfAbsent(
+                    address,
+                    new PublishedPort(
+                            PublishedPort.Protocol.valueOf(numberAndProtocol[1]),
+                            Integer.parseInt(numberAndProtocol[0]),
+                            binding.path("HostPort").asInt(),
+                            address));
+        }
+        return byAddress.values();
     }
 
-    private static PublishedPort published(ExposedPort port, Ports.Binding binding) {
-        PublishedPort.Protocol protocol =
-                switch (port.getProtocol()) {
-                    case TCP -> PublishedPort.Protocol.TCP;
-                    case UDP -> PublishedPort.Protocol.UDP;
-                    case SCTP -> PublishedPort.Protocol.SCTP;
-                };
-        String address = WILDCARD_ADDRESSES.contains(String.valueOf(binding.getHostIp())) ? "" : binding.getHostIp();
-        return new PublishedPort(protocol, port.getPort(), Integer.parseInt(binding.getHostPortSpec()), address);
-    }
-
-    private ContainerState state() {
-        return inspected.getState();
+    private JsonNode state() {
+        return inspected.path("State");
     }
 }

@@ -167,8 +167,8 @@ public final class DockerTaskController implements TaskController {
     private boolean resume() throws InterruptedException {
         String id = task.container().resumes();
         try {
-            ContainerSnapshot container = new ContainerSnapshot(
-                    engine.call(client -> client.inspectContainerCmd(id).exec()));
+            ContainerSnapshot container =
+                    new ContainerSnapshot(engine.call(client -> engine.raw().inspect("containers", id)));
             // An earlier attempt may have started the container without completing the rename.
             boolean startedButNotRenamed = container.name().equals(temporaryName()) && !container.hasEnded();
             if (startedButNotRenamed) {
@@ -566,8 +566,8 @@ public final class DockerTaskController implements TaskController {
 
     private Optional<ContainerSnapshot> find(String name) {
         try {
-            return Optional.of(new ContainerSnapshot(engine.callUninterruptibly(
-                    client -> client.inspectContainerCmd(name).exec())));
+            return Optional.of(new ContainerSnapshot(
+                    engine.callUninterruptibly(client -> engine.raw().inspect("containers", name))));
         } catch (NotFoundException e) {
             return Optional.empty();
         } catch (DockerException e) {

@@ -3,7 +3,6 @@ package org.skep.runtime.docker.image;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.command.PullImageCmd;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.AuthConfig;
@@ -11,10 +10,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
@@ -118,12 +117,13 @@ public final class ImagePuller {
             return findId(image).isPresent();
         }
         try {
-            InspectImageResponse found =
-                    engine.call(client -> client.inspectImageCmd(image).exec());
-            List<String> digests = Objects.requireNonNullElse(found.getRepoDigests(), List.of());
+            JsonNode found = engine.call(client -> engine.raw().inspect("images", image));
+            List<String> digests = new ArrayList<>();
+            found.path("RepoDigests").forEach(digest -> digests.add(digest.asText()));
+            String id = found.path("Id").asText();
             String prefix = repository(image) + "@";
-            return digests.contains(prefix + found.getId())
-                    ? isRecorded(found.getId(), image) || wasPulled(found.getId(), repository(image))
+            return digests.contains(prefix + id)
+                    ? isRecorded(id, image) || wasPulled(id, repository(image))
                     : digests.stream().anyMatch(digest -> digest.startsWith(prefix));
         } catch (DockerException e) {
             return false;
@@ -202,8 +202,9 @@ public final class ImagePuller {
     /** Returns empty if the engine rejects the name, because the pull reports a better error. */
     private Optional<String> findId(String image) throws InterruptedException {
         try {
-            return Optional.of(
-                    engine.call(client -> client.inspectImageCmd(image).exec()).getId());
+            return Optional.of(engine.call(client -> engine.raw().inspect("images", image))
+                    .path("Id")
+                    .asText());
         } catch (DockerException e) {
             return Optional.empty();
         }
