@@ -1,6 +1,7 @@
 package org.skep.agent;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,10 @@ final class AssignedTasks {
     private final Runnable onStatusChange;
 
     private final Map<String, TaskManager> tasks = new LinkedHashMap<>();
+
+    /** Tasks that were assigned again during their removal, which cannot be cancelled. */
+    private final Map<String, Task> reassigned = new HashMap<>();
+
     private final Set<String> restoredIds = new HashSet<>();
     private final List<CompletableFuture<List<String>>> leaveFutures = new ArrayList<>();
     private final List<String> leftoverTaskMessages = new ArrayList<>();
@@ -119,6 +124,10 @@ final class AssignedTasks {
 
     private void assign(Task task) {
         TaskManager existing = tasks.get(task.getId());
+        if (existing != null && existing.isBeingRemoved()) {
+            reassigned.put(task.getId(), task);
+            return;
+        }
         if (existing != null) {
             existing.update(task);
             if (existing.status().getState().getNumber()
@@ -166,6 +175,7 @@ final class AssignedTasks {
     }
 
     private void remove(String id) {
+        reassigned.remove(id);
         TaskManager task = tasks.get(id);
         if (task != null) {
             reporter.forget(id);
@@ -180,6 +190,10 @@ final class AssignedTasks {
         }
         reporter.forget(id);
         logs.onTaskRemoved(id);
+        Task next = reassigned.remove(id);
+        if (next != null && leaveFutures.isEmpty()) {
+            assign(next);
+        }
         finishLeaveIfEmpty();
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -439,5 +440,30 @@ class WorkerTest extends WorkerTestBase {
         assertThat(manager.status("t1").orElseThrow().getPortStatus().getPortsList())
                 .singleElement()
                 .satisfies(port -> assertThat(port.getPublishedPort()).isPositive());
+    }
+
+    /** A manager that has lost the end of its log assigns a task for the second time. */
+    @Test
+    void startsATaskThatIsAssignedAgainDuringItsRemoval() {
+        Semaphore stop = new Semaphore(0);
+        host.image("slow", FakeHost.Behaviour.of(Workload.running()).onStop(task -> stop.acquire()));
+        Task task = task("t1", container -> container.setImage("slow"));
+        manager.assign(task);
+        await("t1", TaskState.RUNNING);
+        long firstPid = manager.status("t1").orElseThrow().getContainer().getPid();
+        manager.remove("t1");
+        eventually("the task stops", stop::hasQueuedThreads);
+
+        manager.assign(task);
+        manager.assign(task("t2"));
+        await("t2", TaskState.RUNNING);
+        stop.release();
+
+        eventually(
+                "the task runs again",
+                () -> host.running("t1")
+                        && manager.status("t1")
+                                .filter(status -> status.getContainer().getPid() > firstPid)
+                                .isPresent());
     }
 }

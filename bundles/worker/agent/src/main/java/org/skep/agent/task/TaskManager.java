@@ -140,6 +140,10 @@ public final class TaskManager {
         }
     }
 
+    public boolean isBeingRemoved() {
+        return hasReached(Phase.REMOVING);
+    }
+
     /** Stops the task and removes all its resources from this node. */
     public void remove() {
         enter(Phase.REMOVING);
