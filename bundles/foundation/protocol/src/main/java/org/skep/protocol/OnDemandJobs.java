@@ -10,14 +10,21 @@ public final class OnDemandJobs {
 
     private static final String ON_DEMAND = "skep.on-demand";
 
+    /** Marks a job that a deploy has made on-demand, although the file does not say so. */
+    private static final String UNSCHEDULED = "org.skep.unscheduled";
+
     private OnDemandJobs() {}
 
     public static boolean isOnDemand(ServiceSpec spec) {
-        return (spec.hasReplicatedJob() || spec.hasGlobalJob())
+        return isJob(spec)
                 && (hasSchedule(spec)
                         || spec.getAnnotations()
                                 .getLabelsOrDefault(ON_DEMAND, "")
                                 .equals("true"));
+    }
+
+    private static boolean isJob(ServiceSpec spec) {
+        return spec.hasReplicatedJob() || spec.hasGlobalJob();
     }
 
     private static boolean hasSchedule(ServiceSpec spec) {
@@ -31,7 +38,7 @@ public final class OnDemandJobs {
     }
 
     /** Returns whether the change would start the job at once, only because the job's schedule is removed. */
-    public static boolean losesSchedule(ServiceSpec before, ServiceSpec after) {
+    private static boolean losesSchedule(ServiceSpec before, ServiceSpec after) {
         return isOnDemand(before)
                 && hasSchedule(before)
                 && !isOnDemand(after)
@@ -47,6 +54,23 @@ public final class OnDemandJobs {
         ServiceSpec.Builder changed = after.toBuilder();
         changed.getAnnotationsBuilder().putLabels(ON_DEMAND, "true");
         return changed.build();
+    }
+
+    /** Like {@link #withoutUnintendedRun}, and keeps the job on-demand when the same file is deployed again. */
+    public static ServiceSpec forDeploy(ServiceSpec before, ServiceSpec requested) {
+        boolean staysUnscheduled = isUnscheduled(before)
+                && !isOnDemand(requested)
+                && !requested.getAnnotations().containsLabels(ON_DEMAND);
+        if (!isJob(requested) || !(staysUnscheduled || losesSchedule(before, requested))) {
+            return requested;
+        }
+        ServiceSpec.Builder changed = requested.toBuilder();
+        changed.getAnnotationsBuilder().putLabels(ON_DEMAND, "true").putLabels(UNSCHEDULED, "true");
+        return changed.build();
+    }
+
+    public static boolean isUnscheduled(ServiceSpec spec) {
+        return isOnDemand(spec) && spec.getAnnotations().containsLabels(UNSCHEDULED);
     }
 
     /** Returns the newest run that has not ended. */

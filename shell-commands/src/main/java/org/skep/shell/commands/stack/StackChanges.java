@@ -100,9 +100,9 @@ public final class StackChanges {
         if (change.getAction() != Action.UPDATE) {
             return "";
         }
-        if (OnDemandJobs.losesSchedule(change.getBefore(), change.getAfter())) {
-            return "job " + change.getName() + " has no schedule any more, so it runs like any other job of the stack;"
-                    + " to prevent that, set x-skep.on-demand";
+        if (OnDemandJobs.isUnscheduled(change.getAfter())) {
+            return "job " + change.getName() + " has no schedule any more, so only \"service run\" starts the job;"
+                    + " to run the job with each change, set the label skep.on-demand=false";
         }
         return OnDemandJobs.isSuspended(change.getBefore()) && !OnDemandJobs.isSuspended(change.getAfter())
                 ? "the schedule of job " + change.getName() + " was suspended, and is resumed; to keep it suspended,"

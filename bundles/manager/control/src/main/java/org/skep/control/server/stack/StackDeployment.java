@@ -19,6 +19,7 @@ import org.skep.control.server.content.ContentKind;
 import org.skep.control.server.content.ContentReader;
 import org.skep.control.server.content.ContentReference;
 import org.skep.control.server.content.StoredContent;
+import org.skep.control.server.content.write.ContentWriter;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.secret.ContentWriter;
 import org.skep.control.server.service.FailedServiceRetry;
@@ -41,6 +42,7 @@ import org.skep.protocol.Meta;
 import org.skep.protocol.Names;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkSpec;
+import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.Service;
 import org.skep.protocol.ServiceSpec;
 import org.skep.protocol.Volume;
@@ -375,7 +377,11 @@ public final class StackDeployment {
         existing.ifPresent(
                 service -> members.requireMember("service", service.getSpec().getAnnotations()));
         return store(
-                existing, existing.isPresent() ? ManagedScaling.keep(tx, existing.get(), resolved) : resolved, mode);
+                existing,
+                existing.map(service ->
+                                OnDemandJobs.forDeploy(service.getSpec(), ManagedScaling.keep(tx, service, resolved)))
+                        .orElse(resolved),
+                mode);
     }
 
     /** Prefers a version that the service has, so that equal content replaces no tasks. Empty for the newest version. */

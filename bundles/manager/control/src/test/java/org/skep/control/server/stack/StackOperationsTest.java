@@ -6,12 +6,14 @@ import static org.skep.control.testing.Users.ANN;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.skep.control.Stacks;
 import org.skep.control.server.ManagerFixture;
+import org.skep.control.server.content.write.ContentOperations;
 import org.skep.control.server.network.FakeOverlayDriver;
 import org.skep.control.server.network.NetworkOperations;
 import org.skep.control.server.network.NetworkReaper;
@@ -29,6 +31,7 @@ import org.skep.protocol.GlobalService;
 import org.skep.protocol.Network;
 import org.skep.protocol.NetworkAttachment;
 import org.skep.protocol.NetworkSpec;
+import org.skep.protocol.OnDemandJobs;
 import org.skep.protocol.PortConfig.PublishMode;
 import org.skep.protocol.PreStartSteps;
 import org.skep.protocol.ReplicatedJob;
@@ -697,5 +700,24 @@ class StackOperationsTest {
                         .build());
 
         assertThat(describeChanges(stacks.rollback("shop", 0, ANN, false))).containsExactly("REMOVE shop_deployed");
+    }
+
+    @Test
+    void jobThatLosesItsScheduleStaysOnDemand() {
+        deploy(job(Map.of("skep.schedule", "@daily")));
+
+        deploy(job(Map.of()));
+        assertThat(OnDemandJobs.isOnDemand(web().getSpec())).isTrue();
+        assertThat(deploy(job(Map.of()))).isEmpty();
+
+        deploy(job(Map.of("skep.on-demand", "false")));
+        assertThat(OnDemandJobs.isOnDemand(web().getSpec())).isFalse();
+    }
+
+    private static StackSpec job(Map<String, String> labels) {
+        return shop("one", service("shop_web", spec -> spec.setReplicatedJob(
+                        ReplicatedJob.newBuilder().setMaxConcurrent(1).setTotalCompletions(1))
+                .getAnnotationsBuilder()
+                .putAllLabels(labels)));
     }
 }
